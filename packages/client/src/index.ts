@@ -14,3 +14,9 @@ export type {
   WatchOptions,
   WriteOptions,
 } from "./object-client.js";
+export {
+  type AnyOptions,
+  type Forward,
+  InterceptingClient,
+  type ObjectRequest,
+} from "./intercepting-client.js";

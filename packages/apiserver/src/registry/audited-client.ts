@@ -6,24 +6,20 @@ import { randomUUID } from "node:crypto";
 import {
   isApiError,
   type KubeObject,
-  type ObjectKey,
-  type ObjectList,
   type Resource,
   type Stored,
   type User,
   type WatchEvent,
 } from "@sagong/api";
-import type {
-  CreateOptions,
-  DeleteOptions,
-  ListOptions,
-  ObjectClient,
-  OtherResources,
-  PatchOptions,
-  RequestOptions,
-  UpdateOptions,
-  WatchOptions,
-  WriteOptions,
+import {
+  type AnyOptions,
+  type Forward,
+  InterceptingClient,
+  type ObjectClient,
+  type ObjectRequest,
+  type OtherResources,
+  type RequestOptions,
+  type WatchOptions,
 } from "@sagong/client";
 import { type ResourcePath, resourcePath } from "@sagong/client/rest";
 import type { AuditTrail } from "../audit/audit-trail.js";
@@ -42,31 +38,15 @@ export interface AuditedClientDependencies {
   readonly trail: AuditTrail;
 }
 
-export class AuditedClient implements ObjectClient {
+export class AuditedClient extends InterceptingClient implements ObjectClient {
   readonly #client: ObjectClient;
   readonly #dependencies: AuditedClientDependencies;
 
   /** `client` already acts for the user. */
   constructor(client: ObjectClient, dependencies: AuditedClientDependencies) {
+    super();
     this.#client = client;
     this.#dependencies = dependencies;
-  }
-
-  get<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options?: RequestOptions,
-  ): Promise<Stored<T>> {
-    const request = { verb: "get", resource, ...key };
-    return this.#runWithAudit(request, () => this.#client.get(resource, key, options));
-  }
-
-  list<T extends KubeObject>(
-    resource: Resource<T>,
-    options: ListOptions = {},
-  ): Promise<ObjectList<Stored<T>>> {
-    const request = { verb: "list", resource, namespace: options.namespace };
-    return this.#runWithAudit(request, () => this.#client.list(resource, options));
   }
 
   watch<T extends KubeObject>(
@@ -76,60 +56,6 @@ export class AuditedClient implements ObjectClient {
     const events = this.#client.watch(resource, options);
     const audit = this.#startAudit({ verb: "watch", resource, namespace: options.namespace });
     return audit ? auditWatch(audit, events) : events;
-  }
-
-  create<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    options?: CreateOptions,
-  ): Promise<Stored<T>> {
-    const { namespace } = object.metadata;
-    const request = { verb: "create", resource, namespace, sent: object };
-    return this.#runWithAudit(request, () => this.#client.create(resource, object, options));
-  }
-
-  update<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    options: UpdateOptions = {},
-  ): Promise<Stored<T>> {
-    const { namespace, name } = object.metadata;
-    const { subresource } = options;
-    const request = { verb: "update", resource, namespace, name, subresource, sent: object };
-    return this.#runWithAudit(request, () => this.#client.update(resource, object, options));
-  }
-
-  patch<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    patch: unknown,
-    options: PatchOptions,
-  ): Promise<Stored<T>> {
-    const { subresource } = options;
-    const request = { verb: "patch", resource, ...key, subresource, sent: patch };
-    return this.#runWithAudit(request, () => this.#client.patch(resource, key, patch, options));
-  }
-
-  delete<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options?: DeleteOptions,
-  ): Promise<void> {
-    const request = { verb: "delete", resource, ...key };
-    return this.#runWithAudit(request, () => this.#client.delete(resource, key, options));
-  }
-
-  createSubresource<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    subresource: string,
-    body: KubeObject,
-    options?: WriteOptions,
-  ): Promise<KubeObject> {
-    const request = { verb: "create", resource, ...key, subresource, sent: body };
-    return this.#runWithAudit(request, () =>
-      this.#client.createSubresource(resource, key, subresource, body, options),
-    );
   }
 
   resources(options?: RequestOptions): Promise<readonly Resource[]> {
@@ -163,11 +89,15 @@ export class AuditedClient implements ObjectClient {
     return audit;
   }
 
-  async #runWithAudit<T>(request: AuditedRequest, act: () => Promise<T>): Promise<T> {
-    const audit = this.#startAudit(request);
-    if (!audit) return act();
+  protected override async intercept<T, O extends AnyOptions>(
+    { object, patch, ...request }: ObjectRequest,
+    options: O,
+    forward: Forward<T, O>,
+  ): Promise<T> {
+    const audit = this.#startAudit({ ...request, sent: object ?? patch });
+    if (!audit) return forward(this.#client, options);
     try {
-      const result = await act();
+      const result = await forward(this.#client, options);
       if (result !== undefined) audit.recordResponse(result);
       audit.recordResponseEnd(request.verb === "create" ? 201 : 200);
       return result;

@@ -5,8 +5,6 @@
 import type {
   AccessAttributes,
   KubeObject,
-  ObjectKey,
-  ObjectList,
   Resource,
   ResourceCatalogue,
   Stored,
@@ -15,17 +13,16 @@ import type {
 } from "@sagong/api";
 import { type Authorizer, requireAccess } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
-import type {
-  CreateOptions,
-  DeleteOptions,
-  ListOptions,
-  ObjectClient,
-  OtherResources,
-  PatchOptions,
-  RequestOptions,
-  UpdateOptions,
-  WatchOptions,
-  WriteOptions,
+import {
+  type AnyOptions,
+  type Forward,
+  InterceptingClient,
+  type ListOptions,
+  type ObjectClient,
+  type ObjectRequest,
+  type OtherResources,
+  type RequestOptions,
+  type WatchOptions,
 } from "@sagong/client";
 
 type AccessTarget = Pick<AccessAttributes, "name" | "namespace"> & {
@@ -40,31 +37,15 @@ export interface AuthorizedClientDependencies {
   readonly catalogue: ResourceCatalogue;
 }
 
-export class AuthorizedClient implements ObjectClient {
+export class AuthorizedClient extends InterceptingClient implements ObjectClient {
   readonly #client: ObjectClient;
   readonly #dependencies: AuthorizedClientDependencies;
 
   /** `client` already acts for the user. */
   constructor(client: ObjectClient, dependencies: AuthorizedClientDependencies) {
+    super();
     this.#client = client;
     this.#dependencies = dependencies;
-  }
-
-  async get<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options?: RequestOptions,
-  ): Promise<Stored<T>> {
-    await this.#authorize("get", resource, key);
-    return this.#client.get(resource, key, options);
-  }
-
-  async list<T extends KubeObject>(
-    resource: Resource<T>,
-    options: ListOptions = {},
-  ): Promise<ObjectList<Stored<T>>> {
-    await this.#authorize("list", resource, selectionAttributes(options));
-    return this.#client.list(resource, options);
   }
 
   watch<T extends KubeObject>(
@@ -80,59 +61,6 @@ export class AuthorizedClient implements ObjectClient {
     }
   }
 
-  async create<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    options?: CreateOptions,
-  ): Promise<Stored<T>> {
-    await this.#authorize("create", resource, { namespace: object.metadata.namespace });
-    return this.#client.create(resource, object, options);
-  }
-
-  async update<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    options: UpdateOptions = {},
-  ): Promise<Stored<T>> {
-    const { namespace, name } = object.metadata;
-    const { subresource } = options;
-    await this.#authorize("update", resource, { namespace, name, subresource });
-    return this.#client.update(resource, object, options);
-  }
-
-  async patch<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    patch: unknown,
-    options: PatchOptions,
-  ): Promise<Stored<T>> {
-    await this.#authorize("patch", resource, { ...key, subresource: options.subresource });
-    return this.#client.patch(resource, key, patch, options);
-  }
-
-  async delete<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options: DeleteOptions = {},
-  ): Promise<void> {
-    await this.#authorize("delete", resource, key);
-    // The condition is written to the object's status before the deletion.
-    if (options.condition)
-      await this.#authorize("patch", resource, { ...key, subresource: "status" });
-    return this.#client.delete(resource, key, options);
-  }
-
-  async createSubresource<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    subresource: string,
-    body: KubeObject,
-    options?: WriteOptions,
-  ): Promise<KubeObject> {
-    await this.#authorize("create", resource, { ...key, subresource });
-    return this.#client.createSubresource(resource, key, subresource, body, options);
-  }
-
   /** Every authenticated user may see the available resources. */
   resources(options?: RequestOptions): Promise<readonly Resource[]> {
     return this.#client.resources(options);
@@ -144,6 +72,19 @@ export class AuthorizedClient implements ObjectClient {
 
   close(): Promise<void> {
     return this.#client.close();
+  }
+
+  protected override async intercept<T, O extends AnyOptions>(
+    { verb, resource, namespace, name, subresource }: ObjectRequest,
+    options: O,
+    forward: Forward<T, O>,
+  ): Promise<T> {
+    const about = verb === "list" ? selectionAttributes(options) : { namespace, name, subresource };
+    await this.#authorize(verb, resource, about);
+    // The condition is written to the object's status before the deletion.
+    if (verb === "delete" && options.condition)
+      await this.#authorize("patch", resource, { namespace, name, subresource: "status" });
+    return forward(this.#client, options);
   }
 
   #authorize(verb: string, asked: Resource, about: AccessTarget): void | Promise<void> {

@@ -6,27 +6,23 @@ import {
   ApiError,
   EVENTS,
   ifFound,
-  keyOf,
   keyText,
   type KubeObject,
   type ObjectKey,
-  type ObjectList,
   type Resource,
   type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import { type Clock, delay } from "@sagong/base";
-import type {
-  CreateOptions,
-  DeleteOptions,
-  ListOptions,
-  ObjectClient,
-  OtherResources,
-  PatchOptions,
-  RequestOptions,
-  UpdateOptions,
-  WatchOptions,
-  WriteOptions,
+import {
+  type AnyOptions,
+  type Forward,
+  InterceptingClient,
+  type ObjectClient,
+  type ObjectRequest,
+  type OtherResources,
+  type RequestOptions,
+  type WatchOptions,
 } from "@sagong/client";
 import type { Faults } from "./faults.js";
 
@@ -54,28 +50,12 @@ const ANSWER_MS = 300;
 /** Maximum delay for watch events. The operator sees stale state during this time. */
 const STALE_MS = 4_000;
 
-export class FaultyClient implements ObjectClient {
+export class FaultyClient extends InterceptingClient implements ObjectClient {
   readonly #options: FaultyClientOptions;
 
   constructor(options: FaultyClientOptions) {
+    super();
     this.#options = options;
-  }
-
-  get<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options?: RequestOptions,
-  ): Promise<Stored<T>> {
-    return this.#call(`get ${nameOf(resource, key)}`, (client) =>
-      client.get(resource, key, options),
-    );
-  }
-
-  list<T extends KubeObject>(
-    resource: Resource<T>,
-    options?: ListOptions,
-  ): Promise<ObjectList<Stored<T>>> {
-    return this.#call(`list ${resource.resource}`, (client) => client.list(resource, options));
   }
 
   async *watch<T extends KubeObject>(
@@ -93,61 +73,6 @@ export class FaultyClient implements ObjectClient {
     if (crashed.aborted) await neverSettles();
   }
 
-  create<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    options?: CreateOptions,
-  ): Promise<Stored<T>> {
-    return this.#write("create", { resource, key: keyOf(object) }, (client) =>
-      client.create(resource, object, options),
-    );
-  }
-
-  update<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    options?: UpdateOptions,
-  ): Promise<Stored<T>> {
-    return this.#write("update", { resource, key: keyOf(object) }, (client) =>
-      client.update(resource, object, options),
-    );
-  }
-
-  patch<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    patch: unknown,
-    options: PatchOptions,
-  ): Promise<Stored<T>> {
-    const applied = options.type === "apply" ? patch : undefined;
-    return this.#write("change", { resource, key, applied }, (client) =>
-      client.patch(resource, key, patch, options),
-    );
-  }
-
-  async delete<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options?: DeleteOptions,
-  ): Promise<void> {
-    await this.#write("delete", { resource, key }, async (client) => {
-      await client.delete(resource, key, options);
-      return undefined;
-    });
-  }
-
-  createSubresource<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    subresource: string,
-    body: KubeObject,
-    options?: WriteOptions,
-  ): Promise<KubeObject> {
-    return this.#write(`create ${subresource} of`, { resource, key }, (client) =>
-      client.createSubresource(resource, key, subresource, body, options),
-    );
-  }
-
   resources(options?: RequestOptions): Promise<readonly Resource[]> {
     return this.#options.client.resources(options);
   }
@@ -160,8 +85,25 @@ export class FaultyClient implements ObjectClient {
     return Promise.resolve();
   }
 
+  protected override intercept<T, O extends AnyOptions>(
+    { verb, resource, namespace, name, subresource, object, patch }: ObjectRequest,
+    options: O,
+    forward: Forward<T, O>,
+  ): Promise<T> {
+    const send = (client: ObjectClient): Promise<T> => forward(client, options);
+    if (verb === "list") return this.#call(`list ${resource.resource}`, send);
+    const key = { namespace, name: name ?? object?.metadata.name ?? "" };
+    if (verb === "get") return this.#call(`get ${nameOf(resource, key)}`, send);
+    if (verb === "patch") {
+      const applied = options.type === "apply" ? patch : undefined;
+      return this.#write("change", { resource, key, applied }, send);
+    }
+    const action = verb === "create" && subresource ? `create ${subresource} of` : verb;
+    return this.#write(action, { resource, key }, send);
+  }
+
   /** Sends a write. Another program may change the object at the same moment. */
-  async #write<T extends KubeObject | undefined>(
+  async #write<T>(
     verb: string,
     target: Pick<RecordedWrite, "resource" | "key" | "applied">,
     send: (client: ObjectClient) => Promise<T>,
@@ -180,7 +122,9 @@ export class FaultyClient implements ObjectClient {
       }
       const before = key.name === "" ? undefined : await ifFound(client.get(resource, key));
       const answer = await send(client);
-      const after = key.name === "" ? answer : await ifFound(client.get(resource, key));
+      // Only a create has no name, and it answers with the object.
+      const after =
+        key.name === "" ? (answer as KubeObject) : await ifFound(client.get(resource, key));
       if (before?.metadata.resourceVersion !== after?.metadata.resourceVersion) {
         faults.log(text);
         onWrite({ verb, ...target, before, after });

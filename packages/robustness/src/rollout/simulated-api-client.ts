@@ -11,23 +11,20 @@
 import {
   ApiError,
   type KubeObject,
-  type ObjectKey,
-  type ObjectList,
   type Resource,
   type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import { randomBelow, randomFraction } from "@sagong/base";
-import type {
-  DeleteOptions,
-  ListOptions,
-  ObjectClient,
-  OtherResources,
-  PatchOptions,
-  RequestOptions,
-  UpdateOptions,
-  WatchOptions,
-  WriteOptions,
+import {
+  type AnyOptions,
+  type Forward,
+  InterceptingClient,
+  type ObjectClient,
+  type ObjectRequest,
+  type OtherResources,
+  type RequestOptions,
+  type WatchOptions,
 } from "@sagong/client";
 import type { ApiServer, ApiServers } from "./api-servers.js";
 import { SimulatedWatch, type LinkContext, type Verb } from "./simulated-watch.js";
@@ -41,79 +38,13 @@ export interface ApiLinkOptions extends LinkContext {
   readonly servers: ApiServers;
 }
 
-export class SimulatedApiClient implements ObjectClient {
+export class SimulatedApiClient extends InterceptingClient implements ObjectClient {
   readonly #options: ApiLinkOptions;
   #server: ApiServer | undefined;
 
   constructor(options: ApiLinkOptions) {
+    super();
     this.#options = options;
-  }
-
-  get<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    options: RequestOptions = {},
-  ): Promise<Stored<T>> {
-    return this.#call(options.signal, (client) => client.get(resource, key));
-  }
-
-  list<T extends KubeObject>(
-    resource: Resource<T>,
-    { signal, ...options }: ListOptions = {},
-  ): Promise<ObjectList<Stored<T>>> {
-    return this.#call(signal, (client) => client.list(resource, options));
-  }
-
-  create<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    { signal, ...options }: WriteOptions = {},
-  ): Promise<Stored<T>> {
-    const { name, ownerReferences } = object.metadata;
-    this.#reportRequest("create", resource, { name: name ?? ownerReferences?.[0]?.uid ?? "" });
-    return this.#call(signal, (client) => client.create(resource, object, options));
-  }
-
-  update<T extends KubeObject>(
-    resource: Resource<T>,
-    object: T,
-    { signal, ...options }: UpdateOptions = {},
-  ): Promise<Stored<T>> {
-    const verb = options.subresource === "scale" ? "scale" : "change";
-    this.#reportRequest(verb, resource, { name: object.metadata.name ?? "" });
-    return this.#call(signal, (client) => client.update(resource, object, options));
-  }
-
-  patch<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    patch: unknown,
-    { signal, ...options }: PatchOptions,
-  ): Promise<Stored<T>> {
-    this.#reportRequest("change", resource, key);
-    return this.#call(signal, (client) => client.patch(resource, key, patch, options));
-  }
-
-  delete<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    { signal, ...options }: DeleteOptions = {},
-  ): Promise<void> {
-    this.#reportRequest("delete", resource, key);
-    return this.#call(signal, (client) => client.delete(resource, key, options));
-  }
-
-  createSubresource<T extends KubeObject>(
-    resource: Resource<T>,
-    key: ObjectKey,
-    subresource: string,
-    body: KubeObject,
-    { signal, ...options }: WriteOptions = {},
-  ): Promise<KubeObject> {
-    if (subresource === "eviction") this.#reportRequest("evict", resource, key);
-    return this.#call(signal, (client) =>
-      client.createSubresource(resource, key, subresource, body, options),
-    );
   }
 
   resources(options: RequestOptions = {}): Promise<readonly Resource[]> {
@@ -151,9 +82,21 @@ export class SimulatedApiClient implements ObjectClient {
     }
   }
 
-  #reportRequest(verb: Verb, resource: Resource, { name }: ObjectKey): void {
+  protected override intercept<T, O extends AnyOptions>(
+    request: ObjectRequest,
+    options: O,
+    forward: Forward<T, O>,
+  ): Promise<T> {
     const { observer, process } = this.#options;
-    observer.onWrite(process, verb, `${resource.resource}/${name}`);
+    const { resource, object } = request;
+    const verb = observedVerb(request);
+    const name =
+      request.name ?? object?.metadata.name ?? object?.metadata.ownerReferences?.[0]?.uid;
+    if (verb) observer.onWrite(process, verb, `${resource.resource}/${name ?? ""}`);
+    // An abort does not reach the server.
+    return this.#call(options.signal, (client) =>
+      forward(client, { ...options, signal: undefined }),
+    );
   }
 
   async #reachServer(signal: AbortSignal | undefined): Promise<ApiServer> {
@@ -258,6 +201,14 @@ class PendingCall {
   fail(afterMs: number, error: ApiError): void {
     this.#process.gate.after(afterMs, () => this.settle(() => this.#reject(error)));
   }
+}
+
+/** Undefined for requests that the observer does not count. */
+function observedVerb({ verb, subresource }: ObjectRequest): Verb | undefined {
+  if (verb === "get" || verb === "list") return undefined;
+  if (verb === "create" && subresource) return subresource === "eviction" ? "evict" : undefined;
+  if (verb === "update" && subresource === "scale") return "scale";
+  return verb === "update" || verb === "patch" ? "change" : verb;
 }
 
 /** Half of all broken connections are noticed at once. */
