@@ -39,12 +39,10 @@ export async function applyManifest(
   session: ObjectSession,
   target: ManifestTarget,
   options: ApplyOptions,
-  /** The object in the cluster, if the caller has just read it. */
-  read?: { readonly existing: KubeObject | undefined },
 ): Promise<ApplyResult> {
   checkName(target);
   for (let attempt = 1; ; attempt++) {
-    const current = read && attempt === 1 ? read.existing : await getExisting(session, target);
+    const current = await getExisting(session, target);
     if (!current) return create(session, target, options);
     try {
       return await change(session, { target, current }, options);

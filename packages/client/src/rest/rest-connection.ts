@@ -19,6 +19,7 @@ import { errorText, hasCode } from "@sagong/base";
 import { outgoingSettings, readStream } from "@sagong/base/real";
 import type { WebSocket } from "ws";
 import type { ServingKeyPair } from "../current-certificate.js";
+import { waitForUpgrade } from "../streaming/upgrade-response.js";
 import { openChannels } from "../streaming/websocket-channels.js";
 import { ConnectionError } from "./connection-error.js";
 import type { Kubeconfig } from "./kubeconfig.js";
@@ -163,24 +164,10 @@ export class RestConnection {
   async upgrade({ path, headers, signal }: UpgradeRequest): Promise<Duplex> {
     const request: RestRequest = { method: "POST", path, signal };
     const call = this.#startRequest(request, { ...this.#headers(request, undefined), ...headers });
-    const upgraded = once(call, "upgrade");
-    const answered = once(call, "response");
-    for (const one of [upgraded, answered]) one.catch(() => {}); // An error rejects both promises.
-    call.end();
-    let response: IncomingMessage;
-    let connection: Duplex | undefined;
-    let head: Buffer | undefined;
-    try {
-      [response, connection, head] = (await Promise.race([upgraded, answered])) as [
-        IncomingMessage,
-        Duplex?,
-        Buffer?,
-      ]; // The argument types of node:http's events.
-    } catch (error) {
+    const { answer, connection } = await waitForUpgrade(call.end()).catch((error: unknown) => {
       throw this.#unreachableError(error);
-    }
-    if (!connection) throw await this.#readError(response);
-    if (head && head.length > 0) connection.unshift(head);
+    });
+    if (!connection) throw await this.#readError(answer);
     return connection;
   }
 

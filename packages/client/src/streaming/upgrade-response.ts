@@ -10,7 +10,7 @@ export interface UpgradeResponse {
 }
 
 /** Rejects with the connection's error. `signal` also aborts the connection after the response. */
-export async function waitForResponse(
+export function waitForResponse(
   request: ClientRequest,
   signal: AbortSignal,
 ): Promise<UpgradeResponse> {
@@ -18,10 +18,15 @@ export async function waitForResponse(
   if (signal.aborted) stop();
   signal.addEventListener("abort", stop);
   request.once("close", () => signal.removeEventListener("abort", stop));
+  request.on("error", () => {}); // The reader of the response handles later errors.
+  return waitForUpgrade(request);
+}
+
+/** Resolves with the switch of protocols or the refusal. Rejects with the connection's error. */
+export async function waitForUpgrade(request: ClientRequest): Promise<UpgradeResponse> {
   const upgraded = once(request, "upgrade");
   const answered = once(request, "response");
   for (const one of [upgraded, answered]) one.catch(() => {}); // An error rejects both promises.
-  request.on("error", () => {}); // The reader of the response handles later errors.
   // The cast matches the arguments of node:http's events.
   const [answer, connection, head] = (await Promise.race([upgraded, answered])) as [
     IncomingMessage,
