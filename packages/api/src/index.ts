@@ -39,6 +39,7 @@ export {
   apiVersionOf,
   type Given,
   INITIAL_EVENTS_END,
+  isCustomResource,
   isServed,
   keyOf,
   keyText,

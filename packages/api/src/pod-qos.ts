@@ -3,7 +3,7 @@
  * (k8s.io/kubernetes pkg/apis/core/helper/qos).
  */
 import type { Pod } from "./gen/core-v1.js";
-import { parseQuantity } from "./meta/quantity.js";
+import { amountOf } from "./types/resource-requirements.js";
 
 type Resources = { readonly limits?: List; readonly requests?: List } | undefined;
 type List = Readonly<Record<string, string>> | undefined;
@@ -30,10 +30,6 @@ export function qosClass({ spec }: Pod): string {
     return limits.every((limit) => limit > 0n) && sum(limits) === sum(amounts("requests", name));
   });
   return isGuaranteed ? "Guaranteed" : "Burstable";
-}
-
-function amountOf(text: string | undefined): bigint {
-  return (text === undefined ? undefined : parseQuantity(text)) ?? 0n;
 }
 
 function sum(amounts: readonly bigint[]): bigint {

@@ -95,3 +95,8 @@ export function isServed(
     (one) => one.group === group && one.version === version && one.resource === resource,
   );
 }
+
+/** Whether a resource belongs to an extension. Built-in groups have no domain, or that of Kubernetes. */
+export function isCustomResource({ group }: Resource): boolean {
+  return group.includes(".") && !group.endsWith(".k8s.io");
+}

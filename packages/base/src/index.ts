@@ -11,6 +11,7 @@ export {
   type Timer,
   VirtualClock,
 } from "./clock.js";
+export { untilAborted } from "./until-aborted.js";
 export { reportSlowWait } from "./report-slow-wait.js";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
 export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
@@ -45,7 +46,8 @@ export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
 export { formatCount } from "./counted.js";
 export { hostAndPort, urlHost } from "./host-and-port.js";
 // Objects and collections
-export { isRecord } from "./is-record.js";
+export { isPromise } from "./is-promise.js";
+export { isRecord, recordOrEmpty } from "./is-record.js";
 export { addToGroup, groupBy } from "./group-by.js";
 export { MinHeap } from "./min-heap.js";
 // System errors

@@ -40,3 +40,7 @@ export const NO_CONNECTION = "No connection established";
 
 /** Call metadata with lower-case names. Values of names that end in `-bin` are base64 text. */
 export type Metadata = Readonly<Record<string, string>>;
+
+export function channelClosedError(): RpcError {
+  return new RpcError(StatusCode.unavailable, "the channel was closed");
+}

@@ -143,6 +143,6 @@ export function rangeError(text: string): string | undefined {
   );
 }
 
-function isIpv4Mapped({ family, value }: IpAddress): boolean {
+export function isIpv4Mapped({ family, value }: IpAddress): boolean {
   return family === "IPv6" && value >> 32n === MAPPED;
 }

@@ -2,7 +2,7 @@
  * Merges other servers' OpenAPI v2 documents into our own. Keeps only what clients use: each path's
  * kind, and the type fields that `encode-openapi-v2.ts` supports. Pure.
  */
-import { isRecord } from "@sagong/base";
+import { isRecord, recordOrEmpty } from "@sagong/base";
 import type { Document } from "./type-definitions.js";
 
 export interface RemoteOpenApiV2 {
@@ -79,8 +79,4 @@ function schemaOf(value: unknown, names: ReadonlyMap<string, string>): Document 
         }
       : {}),
   };
-}
-
-function recordOrEmpty(value: unknown): Document {
-  return isRecord(value) ? value : {};
 }

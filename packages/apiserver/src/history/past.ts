@@ -4,9 +4,9 @@
  * changes.
  */
 import { type ApiError, badRequest, expiredError, MESSAGE_PARTS, type Pause } from "@sagong/api";
-import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
+import { type Clock, encodeUtf8, prefixEnd } from "@sagong/base";
 import { type EtcdClient, isEtcdError, type KeyValue } from "@sagong/kv/client";
-import { STORE_ROOT } from "../storage/key-path.js";
+import { keyBelowRoot, STORE_ROOT } from "../storage/key-path.js";
 import type { StorageEntry, StoredItem } from "../storage/storage.js";
 import { succeedsUnlessCompacted } from "./compacted-revisions.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
@@ -251,7 +251,7 @@ export class HistoryReader {
     const range = { key, rangeEnd: prefixEnd(key), revision, limit: KEYS_AT_ONCE };
     try {
       const kvs = await rangeInPages(this.#dependencies.store, range);
-      return new Map(kvs.map((kv) => [keyOf(kv), valueOf(kv)]));
+      return new Map(kvs.map((kv) => [keyBelowRoot(kv), valueOf(kv)]));
     } catch (error) {
       if (isEtcdError(error, "compacted")) return undefined;
       throw error;
@@ -347,10 +347,6 @@ function noHistoryError(folder: string, { recordedMs }: RecordingState): ApiErro
   return expiredError(
     `no history is kept of ${folder}, which change every few seconds: they can be read from ${formatTimeToSeconds(recordedMs)} on`,
   );
-}
-
-function keyOf({ key }: KeyValue): string {
-  return decodeUtf8(key).slice(STORE_ROOT.length);
 }
 
 function valueOf({ value, modRevision }: KeyValue): RawValue {

@@ -2,7 +2,7 @@
  * Reports all objects of a kind to a listener. Existing objects come first. Every change follows,
  * exactly once and in order. Deletions during a watch interruption are also reported.
  */
-import { keyOf, type KubeObject, type ObjectKey } from "@sagong/api";
+import { keyOf, keyText, type KubeObject, type ObjectKey } from "@sagong/api";
 import { type Clock, sleep } from "@sagong/base";
 import type { CachedObject } from "../storage/cached-object.js";
 import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
@@ -98,19 +98,15 @@ export class ObjectReflector {
     this.#known = new Map();
     for (const one of initial) {
       this.#notify(one, false);
-      before.delete(mapKeyOf(keyOf(one.object)));
+      before.delete(keyText(keyOf(one.object)));
     }
     for (const key of before.values()) this.#listener(key, undefined);
   }
 
   #notify({ object }: CachedObject, isGone: boolean): void {
     const key = keyOf(object);
-    if (isGone) this.#known.delete(mapKeyOf(key));
-    else this.#known.set(mapKeyOf(key), key);
+    if (isGone) this.#known.delete(keyText(key));
+    else this.#known.set(keyText(key), key);
     this.#listener(key, isGone ? undefined : object);
   }
-}
-
-function mapKeyOf({ namespace = "", name }: ObjectKey): string {
-  return `${namespace}/${name}`;
 }

@@ -1,5 +1,6 @@
 /** Keys of objects below `/registry`, with the layout of Kubernetes. */
 import type { ObjectKey } from "@sagong/api";
+import { decodeUtf8 } from "@sagong/base";
 
 /** Kubernetes' root in the store. */
 export const STORE_ROOT = "/registry";
@@ -19,4 +20,8 @@ export function resourcePrefix({ storage: { folder } }: StoredKind, namespace?: 
 
 export function objectKey(kind: StoredKind, { namespace, name }: ObjectKey): string {
   return `${resourcePrefix(kind, namespace)}${name}`;
+}
+
+export function keyBelowRoot({ key }: { readonly key: Uint8Array }): string {
+  return decodeUtf8(key).slice(STORE_ROOT.length);
 }

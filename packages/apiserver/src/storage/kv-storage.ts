@@ -3,7 +3,7 @@
  * store's client.
  */
 import { ApiError, expiredError, type KubeObject } from "@sagong/api";
-import { decodeUtf8, errorText, prefixEnd } from "@sagong/base";
+import { errorText, prefixEnd } from "@sagong/base";
 import {
   CompactedError,
   Compare,
@@ -22,7 +22,7 @@ import {
   type WatchBatch,
 } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { STORE_ROOT } from "./key-path.js";
+import { keyBelowRoot, STORE_ROOT } from "./key-path.js";
 import type { LeaseManager } from "./lease-manager.js";
 import { ObjectCodec } from "./object-codec.js";
 import { SingleFlight } from "./single-flight.js";
@@ -97,7 +97,7 @@ export class KvStorage implements Storage {
         this.#client.range({ key, rangeEnd, limit, revision: version }),
       );
       version ||= page.header?.revision ?? 0;
-      for (const kv of page.kvs) items.push({ key: keyOf(kv), ...this.#decode(kv) });
+      for (const kv of page.kvs) items.push({ key: keyBelowRoot(kv), ...this.#decode(kv) });
       const last = page.kvs.at(-1);
       const full = request.limit !== undefined && items.length >= request.limit;
       if (!page.more || !last || full) {
@@ -244,7 +244,7 @@ export class KvStorage implements Storage {
 
   #toEvent({ type, kv }: Event): StorageEvent {
     if (!kv) throw new ApiError("InternalError", "the store sent an event without a key");
-    const key = keyOf(kv);
+    const key = keyBelowRoot(kv);
     if (type === EventType.DELETE) return { type: "delete", key, version: kv.modRevision };
     return { type: "put", key, ...this.#decode(kv) };
   }
@@ -256,7 +256,7 @@ export class KvStorage implements Storage {
 
   #decode(kv: KeyValue): StorageEntry {
     const { modRevision: version, value } = kv;
-    return { object: this.#codec.decode(keyOf(kv), value), version, bytes: value.length };
+    return { object: this.#codec.decode(keyBelowRoot(kv), value), version, bytes: value.length };
   }
 }
 
@@ -292,10 +292,6 @@ function putOp(key: string, value: Uint8Array, lease: bigint | undefined): Reque
 function deleteOp(key: string): RequestOp {
   const value = DeleteRangeRequest.create({ key: encodeKey(key) });
   return { request: { kind: "requestDeleteRange", value } };
-}
-
-function keyOf({ key }: KeyValue): string {
-  return decodeUtf8(key).slice(STORE_ROOT.length);
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Reads standard input for `sagong kv`: completely, by line or by character, until aborted. */
-import { concatBytes, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { concatBytes, decodeUtf8, encodeUtf8, untilAborted } from "@sagong/base";
 import { KV_EXIT, KvError } from "./kv-error.js";
 import { toByteString } from "./text/byte-string.js";
 
@@ -68,18 +68,11 @@ export class StandardInput {
 
   /** The next chunk; undefined at the end. Throws `KvError` when aborted. */
   async #next(): Promise<Uint8Array | undefined> {
-    const signal = this.#signal;
-    let onAbort = (): void => {};
-    const aborted = new Promise<never>((_resolve, reject) => {
-      onAbort = () => reject(new KvError(KV_EXIT.interrupted, "interrupted"));
-      if (signal.aborted) onAbort();
-      signal.addEventListener("abort", onAbort);
-    });
     try {
-      const result = await Promise.race([this.#chunks.next(), aborted]);
+      const result = await untilAborted(this.#chunks.next(), this.#signal);
       return result.done ? undefined : result.value;
-    } finally {
-      signal.removeEventListener("abort", onAbort);
+    } catch (error) {
+      throw this.#signal.aborted ? new KvError(KV_EXIT.interrupted, "interrupted") : error;
     }
   }
 }

@@ -5,7 +5,13 @@
 import type { KubeObject, Resource } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
 import { timeText } from "@sagong/api/meta";
-import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
+import {
+  type Clock,
+  type Logger,
+  type MetricsRegistry,
+  type Random,
+  untilAborted,
+} from "@sagong/base";
 import { Informer, type InformerOptions } from "../informer/informer.js";
 import { SharedObjects } from "../informer/shared-objects.js";
 import type { ObjectClient } from "../object-client.js";
@@ -114,29 +120,15 @@ export class ControllerContext {
   }
 
   /** Waits for the first lists of informers that work has requested. Rejects if the component stops. */
-  waitForLists(informers: readonly Pick<Informer<KubeObject>, "synced">[]): Promise<void> {
-    const { closing } = this.#parts;
-    return new Promise((resolve, reject) => {
-      closing?.throwIfAborted();
-      const abort = (): void => reject(closing?.reason as Error); // Our abort reasons are Errors.
-      closing?.addEventListener("abort", abort);
-      void Promise.all(informers.map((one) => one.synced())).then(() => {
-        closing?.removeEventListener("abort", abort);
-        return resolve();
-      });
-    });
+  async waitForLists(informers: readonly Pick<Informer<KubeObject>, "synced">[]): Promise<void> {
+    await untilAborted(Promise.all(informers.map((one) => one.synced())), this.#parts.closing);
   }
 
   async #waitForAll(
     wait: (informer: Informer<KubeObject>) => Promise<void>,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    const all = Promise.all([...this.#shared.informers.values()].map(wait));
-    const aborted = new Promise<never>((_resolve, reject) => {
-      signal?.addEventListener("abort", () => reject(signal.reason as Error)); // Our abort reasons are Errors.
-    });
-    signal?.throwIfAborted();
-    await Promise.race([all, aborted]);
+    await untilAborted(Promise.all([...this.#shared.informers.values()].map(wait)), signal);
   }
 
   /** Creates a work queue. `name` is the queue's name in kube-controller-manager's metrics. */

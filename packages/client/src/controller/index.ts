@@ -15,11 +15,13 @@ export { type PreparedComponent, startElectedComponent } from "./elected-compone
 export { SliceControl } from "./endpoint-slice-control.js";
 export { EventRecorder, type RecordedEvent } from "./event-recorder.js";
 export {
+  BY_CLAIM,
   BY_CONTROLLER,
   BY_LABEL,
   BY_NAMESPACE,
   BY_NODE,
   BY_SERVICE,
+  claimKeys,
   labelKey,
   serviceKeyOf,
 } from "./informer-indexes.js";

@@ -1,8 +1,9 @@
 /** Common indexes for `Informer.index`. */
-import type { KubeObject } from "@sagong/api";
+import { keyText, type KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
+import { hasEnded, volumeClaimNames } from "@sagong/api/types";
 import type { IndexDefinition } from "../informer/object-index.js";
 import { controllerOf } from "./owner-reference.js";
 
@@ -43,4 +44,15 @@ export function labelKey(
   [name, value]: readonly [name: string, value: string],
 ): string {
   return `${namespace ?? ""}/${name}=${value}`;
+}
+
+/** Unfinished pods that are assigned to a node, by the claims that they mount. */
+export const BY_CLAIM: IndexDefinition<Pod> = {
+  keysOf: (pod) => (pod.spec?.nodeName && !hasEnded(pod) ? claimKeys(pod) : []),
+};
+
+export function claimKeys(pod: Pod | undefined): readonly string[] {
+  if (!pod) return [];
+  const { namespace } = pod.metadata;
+  return volumeClaimNames(pod).map((name) => keyText({ namespace, name }));
 }

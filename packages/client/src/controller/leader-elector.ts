@@ -16,7 +16,15 @@
 import { ifFound, isApiError, LEASES, type Stored } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { microTimeText } from "@sagong/api/meta";
-import { type Clock, errorText, type Logger, sleep, TaskGroup, type Timer } from "@sagong/base";
+import {
+  type Clock,
+  errorText,
+  type Logger,
+  sleep,
+  TaskGroup,
+  type Timer,
+  untilAborted,
+} from "@sagong/base";
 import { Informer } from "../informer/informer.js";
 import type { ObjectClient } from "../object-client.js";
 import { LEASE_SECONDS, ObservedLease } from "./observed-lease.js";
@@ -249,12 +257,8 @@ export class LeaderElector {
     const onClose = (): void => abort.abort(new Error("closed"));
     const closing = this.#closing.signal;
     if (!closing.aborted) closing.addEventListener("abort", onClose);
-    const aborted = new Promise<never>((_resolve, reject) => {
-      // `abort()` has already set the signal's reason.
-      abort.signal.addEventListener("abort", () => reject(abort.signal.reason as Error));
-    });
     try {
-      return await Promise.race([call(abort.signal), aborted]);
+      return await untilAborted(call(abort.signal), abort.signal);
     } finally {
       timer.cancel();
       closing.removeEventListener("abort", onClose);

@@ -1,6 +1,6 @@
 /** The health of a workload or a node over time, from the versions in its history. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { isRecord } from "@sagong/base";
+import { recordOrEmpty } from "@sagong/base";
 import { pressuresOf, stateOf } from "@sagong/insight/status";
 import type { HealthPeriod } from "../protocol/timeline.js";
 import type { TimeView } from "./time-view.js";
@@ -38,7 +38,7 @@ function mergedPeriods(versions: readonly ObjectVersion[], endMs: number): reado
     // Having nothing ready is normal at a start, and an outage later.
     const isDown = !isReady && state !== "suspended";
     const isPaused =
-      state === "progressing" && fieldsOf(fieldsOf(object)["spec"])["paused"] === true;
+      state === "progressing" && recordOrEmpty(recordOrEmpty(object)["spec"])["paused"] === true;
     const upState = isPaused ? "suspended" : state;
     const health = isDown ? (wasReady ? "failing" : "progressing") : upState;
     if (!isDown) wasReady = isReady;
@@ -67,15 +67,15 @@ interface Readiness {
 }
 
 function readinessOf(object: KubeObject): Readiness {
-  const { spec, status } = fieldsOf(object);
+  const { spec, status } = recordOrEmpty(object);
   const {
     readyReplicas = 0,
     updatedReplicas = 0,
     numberReady,
     desiredNumberScheduled,
     conditions,
-  } = fieldsOf(status);
-  const { replicas = 1, unschedulable } = fieldsOf(spec);
+  } = recordOrEmpty(status);
+  const { replicas = 1, unschedulable } = recordOrEmpty(spec);
   if (object.kind !== "Node") {
     const ready = Number(numberReady ?? readyReplicas);
     const wanted = Number(desiredNumberScheduled ?? replicas);
@@ -84,7 +84,7 @@ function readinessOf(object: KubeObject): Readiness {
     const rollout = isRollingOut ? `, ${updated} up to date` : "";
     return { isReady: ready > 0, text: `${ready} of ${wanted} pods ready${rollout}` };
   }
-  const all = Array.isArray(conditions) ? conditions.map(fieldsOf) : [];
+  const all = Array.isArray(conditions) ? conditions.map(recordOrEmpty) : [];
   const { status: ready, message } = all.find(({ type }) => type === "Ready") ?? {};
   if (ready !== "True") {
     const reason = typeof message === "string" ? message : "unknown reason";
@@ -92,8 +92,4 @@ function readinessOf(object: KubeObject): Readiness {
   }
   const usual = unschedulable === true ? "cordoned" : "ready";
   return { isReady: true, text: pressuresOf(object).join(", ") || usual };
-}
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return isRecord(value) ? value : {};
 }

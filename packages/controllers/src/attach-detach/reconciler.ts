@@ -17,9 +17,11 @@ import {
 } from "@sagong/api";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
 import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { hasEnded, volumeClaimNames } from "@sagong/api/types";
+import { hasEnded } from "@sagong/api/types";
 import {
   attachmentName,
+  BY_CLAIM,
+  claimKeys,
   type Controller,
   type ControllerContext,
   type EventRecorder,
@@ -33,10 +35,6 @@ import {
 import type { IndexDefinition } from "@sagong/client/informer";
 import { planAttachments } from "./plan.js";
 
-/** Unfinished pods that are assigned to a node, indexed by the claims that they mount. */
-const BY_CLAIM: IndexDefinition<Pod> = {
-  keysOf: (pod) => (pod.spec?.nodeName && !hasEnded(pod) ? claimKeys(pod) : []),
-};
 const BY_VOLUME: IndexDefinition<VolumeAttachment> = {
   keysOf: ({ spec }) => [spec.source.persistentVolumeName ?? ""],
 };
@@ -190,10 +188,4 @@ export class AttachDetachController implements Controller {
 
 function idOf({ spec }: PersistentVolume): VolumeId | undefined {
   return spec?.csi && { driver: spec.csi.driver, handle: spec.csi.volumeHandle };
-}
-
-function claimKeys(pod: Pod | undefined): readonly string[] {
-  if (!pod) return [];
-  const { namespace } = pod.metadata;
-  return volumeClaimNames(pod).map((name) => keyText({ namespace, name }));
 }

@@ -7,6 +7,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { CSIDriver, CSINode } from "@sagong/api/gen/storage-v1";
+import { isReady } from "@sagong/api/types";
 import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
 
 /**
@@ -76,8 +77,4 @@ export function nodesWithDriver(
   return nodes
     .filter((node) => names.has(node.metadata.name) && isReady(node))
     .toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
-}
-
-function isReady({ status }: Node): boolean {
-  return status?.conditions?.find(({ type }) => type === "Ready")?.status === "True";
 }

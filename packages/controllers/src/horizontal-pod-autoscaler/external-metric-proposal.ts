@@ -1,6 +1,7 @@
 /** Calculates the number of replicas for custom and external metrics. Pure. */
 import type { MetricSpec, MetricTarget, MetricValueStatus } from "@sagong/api/gen/autoscaling-v2";
 import { canonicalQuantity, toMilliUnits } from "@sagong/api/meta";
+import { isReady } from "@sagong/api/types";
 import { externalMetricFailure } from "./external-metric-failure.js";
 import type { ExternalReading } from "./external-metrics.js";
 import type { MetricFailure, MetricsObservation, Proposal } from "./metric-proposals.js";
@@ -94,7 +95,7 @@ function proposeByValueMetric(
     1 - tolerance.down <= ratio && ratio <= 1 + tolerance.up;
   if (value !== undefined) {
     const ratio = milli / toMilliUnits(value);
-    const ready = pods.filter(isReady).length;
+    const ready = pods.filter((pod) => pod.status?.phase === "Running" && isReady(pod)).length;
     const wanted = Math.ceil(replicas === 0 ? ratio : ratio * ready);
     const current = { value: canonicalQuantity(`${milli}m`) };
     return { replicas: replicas > 0 && isWithin(ratio) ? replicas : wanted, current };
@@ -108,12 +109,4 @@ function proposeByValueMetric(
   const average = Math.ceil(milli / Math.max(replicas, 1));
   const current = { averageValue: canonicalQuantity(`${average}m`) };
   return { replicas: isEnough ? replicas : Math.ceil(milli / target), current };
-}
-
-function isReady({ status }: MetricsObservation["pods"][number]): boolean {
-  const isRunning = status?.phase === "Running";
-  return (
-    isRunning &&
-    (status.conditions ?? []).some((one) => one.type === "Ready" && one.status === "True")
-  );
 }

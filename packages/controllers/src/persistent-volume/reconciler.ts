@@ -14,7 +14,7 @@ import {
   STORAGE_CLASSES,
   type Stored,
 } from "@sagong/api";
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
+import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import {
   bindingPatch,
@@ -23,9 +23,10 @@ import {
   isBoundTo,
   SELECTED_NODE,
   VOLUME_PROTECTION,
-  volumeClaimNames,
 } from "@sagong/api/types";
 import {
+  BY_CLAIM,
+  claimKeys,
   type Controller,
   type ControllerContext,
   type EventRecorder,
@@ -44,10 +45,6 @@ import {
 } from "./plan.js";
 import { EXPANDED, planExpansion } from "./plan-expansion.js";
 
-/** Unfinished pods that are assigned to a node, indexed by the claims that they mount. */
-const BY_CLAIM: IndexDefinition<Pod> = {
-  keysOf: (pod) => (pod.spec?.nodeName && !hasEnded(pod) ? claimKeys(pod) : []),
-};
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ status }) => (status?.phase === "Bound" ? [] : [""]),
 };
@@ -229,9 +226,4 @@ export class PersistentVolumeController implements Controller {
   #recordEvent(claim: PersistentVolumeClaim, event: ClaimEvent): void {
     this.#events.record({ about: referenceTo(CLAIMS, claim), ...event });
   }
-}
-
-function claimKeys(pod: Pod): string[] {
-  const { namespace } = pod.metadata;
-  return volumeClaimNames(pod).map((name) => keyText({ namespace, name }));
 }

@@ -10,6 +10,7 @@ import {
   HORIZONTAL_POD_AUTOSCALERS,
   HTTP_ROUTES,
   INGRESSES,
+  isCustomResource,
   JOBS,
   type KubeObject,
   NAMESPACES,
@@ -33,7 +34,6 @@ import { errorText } from "@sagong/base";
 import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
 import { type Answer, healthyAnswer, nameOf, withNamespace } from "./answer.js";
 import { explain } from "./explain.js";
-import { isCustomResource } from "./explain-other.js";
 import type { Facts } from "./facts.js";
 import { agoText } from "./moment-text.js";
 import { subjectOf } from "./subjects.js";

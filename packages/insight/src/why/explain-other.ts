@@ -2,7 +2,7 @@
  * Explains objects of any kind, including custom resources, with their finalizers and conditions.
  * Pure.
  */
-import type { KubeObject, Resource, Stored } from "@sagong/api";
+import { isCustomResource, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { isRecord } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
@@ -55,11 +55,6 @@ export function explainOther(
       ...(causes.length > 0 ? { causes } : {}),
     },
   );
-}
-
-/** Whether a resource belongs to an extension. Built-in groups have no domain, or that of Kubernetes. */
-export function isCustomResource({ group }: Resource): boolean {
-  return group.includes(".") && !group.endsWith(".k8s.io");
 }
 
 /** Undefined if the status does not say which generation it is about. */

@@ -4,7 +4,7 @@
  */
 import { KUBERNETES_YAML, parseKubernetesYaml } from "@sagong/api/codec";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { isRecord, KUBERNETES_VERSION } from "@sagong/base";
+import { KUBERNETES_VERSION, recordOrEmpty } from "@sagong/base";
 import { stringify } from "yaml";
 
 export interface ClusterSettings {
@@ -73,16 +73,16 @@ export function toSettingsConfigMaps(
 
 /** Throws if the config maps have an unexpected format. */
 export function readSettings(kubeadm: ConfigMap, kubelet: ConfigMap): ClusterSettings {
-  const cluster = fieldsOf(parseKubernetesYaml(kubeadm.data?.["ClusterConfiguration"] ?? ""));
-  const networking = fieldsOf(cluster["networking"]);
-  const { extraArgs } = fieldsOf(cluster["controllerManager"]);
-  const flags = Array.isArray(extraArgs) ? extraArgs.map(fieldsOf) : [];
+  const cluster = recordOrEmpty(parseKubernetesYaml(kubeadm.data?.["ClusterConfiguration"] ?? ""));
+  const networking = recordOrEmpty(cluster["networking"]);
+  const { extraArgs } = recordOrEmpty(cluster["controllerManager"]);
+  const flags = Array.isArray(extraArgs) ? extraArgs.map(recordOrEmpty) : [];
   const pool = flags.find(({ name }) => name === POOL_FLAG)?.["value"];
-  const { clusterDNS = [], clusterDomain } = fieldsOf(
+  const { clusterDNS = [], clusterDomain } = recordOrEmpty(
     parseKubernetesYaml(kubelet.data?.["kubelet"] ?? ""),
   );
   const { podSubnet, serviceSubnet } = networking;
-  const { certSANs } = fieldsOf(cluster["apiServer"]);
+  const { certSANs } = recordOrEmpty(cluster["apiServer"]);
   if (typeof serviceSubnet !== "string" || !Array.isArray(clusterDNS)) {
     throw new Error(
       "expected networking.serviceSubnet in kubeadm-config and a list clusterDNS in kubelet-config",
@@ -111,8 +111,4 @@ function namesOf(
   if (typeof endpoint !== "string" || !URL.canParse(`https://${endpoint}`)) return { certSans };
   const host = new URL(`https://${endpoint}`).hostname.replace(/^\[|\]$/g, "");
   return certSans.includes(host) ? { certSans, loadBalancer: endpoint } : { certSans };
-}
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return isRecord(value) ? value : {};
 }

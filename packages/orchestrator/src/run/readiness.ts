@@ -5,7 +5,7 @@ import { get as httpGet } from "node:http";
 import { NODES, SERVICES } from "@sagong/api";
 import { isReady } from "@sagong/api/types";
 import type { RunningApiServer } from "@sagong/apiserver";
-import { type Clock, delay, errorText, urlHost } from "@sagong/base";
+import { type Clock, delay, errorText, untilAborted, urlHost } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { awaitListener } from "../await-listener.js";
 import { localKubeconfig } from "../layout/component-commands.js";
@@ -67,10 +67,7 @@ export async function waitForBootstrap(
   dependencies: WaitDependencies,
 ): Promise<void> {
   await pollUntil("the API server", dependencies, async (signal) => {
-    const aborted = new Promise<never>((_, reject) => {
-      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-    });
-    await Promise.race([api.bootstrapped, aborted]);
+    await untilAborted(api.bootstrapped, signal);
     return true;
   });
 }

@@ -3,7 +3,7 @@
  * handlers, and encodes responses. Handlers may return the same types as in @sagong/rpc: a value, a
  * promise, a `Deferred`, an `Outbox`, or an async iterable.
  */
-import { Deferred } from "@sagong/base";
+import { Deferred, isPromise } from "@sagong/base";
 import {
   type MessageType,
   Outbox,
@@ -107,7 +107,7 @@ export function serveUnary(
     const unary = handler as (request: unknown, call: ServerCall) => unknown;
     const answer = unary(method.request.decode(request.bytes), call);
     if (answer instanceof Deferred) answer.consume({ resolved, rejected });
-    else if (isThenable(answer)) answer.then(resolved, rejected);
+    else if (isPromise(answer)) answer.then(resolved, rejected);
     else resolved(answer);
   } catch (error) {
     rejected(error);
@@ -211,8 +211,4 @@ async function forwardResponses(
   } catch (error) {
     end({ error });
   }
-}
-
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === "object" && value !== null && "then" in value;
 }

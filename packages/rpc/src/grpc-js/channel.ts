@@ -27,7 +27,7 @@ import { type EncodedMessage, encodeMessage } from "../message/encoded-message.j
 import type { MessageType } from "../message/message-type.js";
 import type { MethodDescriptor } from "../message/method.js";
 import { refusedCall } from "../refused-call.js";
-import { RpcError, StatusCode } from "../status.js";
+import { channelClosedError, RpcError, StatusCode } from "../status.js";
 import { ConnectingClient } from "./connecting-client.js";
 import { grpcJs } from "./library.js";
 import { toGrpcMetadata, toRpcError } from "./status-mapping.js";
@@ -242,7 +242,7 @@ class GrpcJsChannel implements Channel {
 
   /** The reason why a call cannot be started. */
   #startError({ signal }: CallOptions): RpcError | undefined {
-    if (this.#isClosed) return closedError();
+    if (this.#isClosed) return channelClosedError();
     return signal?.aborted ? cancelledError(signal) : undefined;
   }
 
@@ -264,7 +264,7 @@ class GrpcJsChannel implements Channel {
   }
 
   #toCallError(error: unknown, call: Cancellable, { signal }: CallOptions): RpcError {
-    if (this.#isClosed) return closedError();
+    if (this.#isClosed) return channelClosedError();
     if (this.#unconnected.has(call)) {
       const text = `Connecting failed: no answer within ${this.#connectMs} ms`;
       return new RpcError(StatusCode.unavailable, text);
@@ -382,10 +382,6 @@ function grpcOptions({ timeoutMs }: CallOptions): GrpcCallOptions {
 
 function performanceNow(): number {
   return performance.timeOrigin + performance.now();
-}
-
-function closedError(): RpcError {
-  return new RpcError(StatusCode.unavailable, "the channel was closed");
 }
 
 function cancelledError(signal: AbortSignal): RpcError {

@@ -6,6 +6,7 @@ import type {
   ServerUnaryCall,
   ServerWritableStream,
 } from "@grpc/grpc-js";
+import { isPromise } from "@sagong/base";
 import type { PeerIdentity, ServerCall } from "../handler.js";
 import { Interruption } from "../interruption.js";
 import { subjectOf } from "../listener/peer-identity.js";
@@ -204,8 +205,4 @@ async function* requestsOf(
 
 function shutdownError(): RpcError {
   return new RpcError(StatusCode.unavailable, "the server is shutting down");
-}
-
-function isPromise(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === "object" && value !== null && "then" in value;
 }

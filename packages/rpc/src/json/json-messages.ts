@@ -5,6 +5,7 @@
  *
  * The results are `MessageType`s, so a channel sends and receives them like generated messages.
  */
+import { isRecord } from "@sagong/base";
 import { messageType } from "../message/define-message.js";
 import type { MessageType } from "../message/message-type.js";
 import type { Reader } from "../message/reader.js";
@@ -84,7 +85,7 @@ export class JsonMessages {
     const tag = (wire: number): void => writer.uint32((field.number << 3) | wire);
     switch (field.type) {
       case FieldType.message: {
-        if (!isObject(value)) throw invalidValueError(field, value);
+        if (!isRecord(value)) throw invalidValueError(field, value);
         tag(2);
         return writer.message(this.type(field.typeName), value);
       }
@@ -189,10 +190,6 @@ function fromBase64(text: string): Uint8Array | undefined {
 
 function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, length).toString("base64");
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function toBigInt(value: unknown): bigint | undefined {

@@ -16,7 +16,7 @@ import { Interruption } from "../interruption.js";
 import { type EncodedMessage, encodeMessage } from "../message/encoded-message.js";
 import type { MessageType } from "../message/message-type.js";
 import type { AnyMethod, MethodDescriptor } from "../message/method.js";
-import { RpcError, StatusCode } from "../status.js";
+import { channelClosedError, RpcError, StatusCode } from "../status.js";
 import type { Clock, Timer } from "@sagong/base";
 import { toRpcError } from "../to-rpc-error.js";
 import { Pipe } from "./pipe.js";
@@ -194,7 +194,7 @@ class MemoryChannel implements LocalChannel {
   close(): Promise<void> {
     this.#closed = true;
     for (const open of this.#open) {
-      open.abort(new RpcError(StatusCode.unavailable, "the channel was closed"));
+      open.abort(channelClosedError());
     }
     return Promise.resolve();
   }
@@ -284,7 +284,7 @@ class MemoryChannel implements LocalChannel {
         abort(new RpcError(StatusCode.deadlineExceeded, "Deadline exceeded")),
       );
     }
-    if (this.#closed) abort(new RpcError(StatusCode.unavailable, "the channel was closed"));
+    if (this.#closed) abort(channelClosedError());
     if (options.signal?.aborted) cancelled();
     if (options.signal) {
       setMaxListeners(0, options.signal); // A signal may end any number of calls.

@@ -5,7 +5,7 @@
  */
 import type { Channel } from "../channel.js";
 import { refusedCall } from "../refused-call.js";
-import { RpcError, StatusCode } from "../status.js";
+import { channelClosedError, RpcError } from "../status.js";
 
 /**
  * Closing this channel also closes its current target. Earlier targets must be closed by their
@@ -31,7 +31,7 @@ export function createSwitchedChannel(behind: () => Channel | RpcError): Channel
     },
     close: async () => {
       const channel = current();
-      closed = new RpcError(StatusCode.unavailable, "the channel was closed");
+      closed = channelClosedError();
       if (!(channel instanceof RpcError)) await channel.close();
     },
   };

@@ -4,6 +4,7 @@ import {
   type IpAddress,
   type IpRange,
   ipText,
+  isIpv4Mapped,
   parseIp,
   parseRange,
   rangeHolds,
@@ -66,10 +67,6 @@ function cidrOf(text: string): Cidr | CelError {
   if (!range)
     return new CelError(`${before}${before}netip.ParsePrefix(${JSON.stringify(text)}): no '/'`);
   return isIpv4Mapped(range.address) ? mappedAddressError(text) : new Cidr(range);
-}
-
-function isIpv4Mapped({ family, value }: IpAddress): boolean {
-  return family === "IPv6" && value >> 32n === 0xffffn;
 }
 
 function mappedAddressError(text: string): CelError {

@@ -1,5 +1,5 @@
 /** Determines from an object's status whether it is ready. Pure. */
-import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import { isCustomResource, type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
 import type { Tree } from "@sagong/api/codec";
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Endpoints, Pod } from "@sagong/api/gen/core-v1";
@@ -47,7 +47,9 @@ export function readinessOf(resource: ReadinessResource, object: KubeObject): Re
     case "jobs.batch":
       return conditionReadiness(object, "Complete");
     default:
-      return isCustom(resource) ? customReadiness(resource, object) : conditionReadiness(object);
+      return isCustomResource(resource)
+        ? customReadiness(resource, object)
+        : conditionReadiness(object);
   }
 }
 
@@ -85,11 +87,6 @@ function endpointsReadiness({ subsets = [] }: Endpoints): Readiness {
     state: "waiting",
     why: waiting === 0 ? "it has no pods" : `none of its ${waiting} pods is ready`,
   };
-}
-
-/** Built-in API groups either contain no dot or end with `.k8s.io`. */
-function isCustom({ group }: Resource): boolean {
-  return group.includes(".") && !group.endsWith(".k8s.io");
 }
 
 /**

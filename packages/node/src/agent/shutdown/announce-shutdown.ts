@@ -10,7 +10,7 @@
 import { ENDPOINT_SLICES, keyOf, keyText, NODES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { type Clock, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, untilAborted } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { Heartbeat } from "../node-status/heartbeat.js";
 import type { StatusManager } from "../pods/status-manager.js";
@@ -38,11 +38,8 @@ export async function announceShutdown(
   const limit = new AbortController();
   const { signal } = limit;
   const timer = clock.schedule(options.limitMs, () => limit.abort(new Error("timeout")));
-  const expired = new Promise<never>((_, reject) => {
-    signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-  });
   try {
-    await Promise.race([announce(options, dependencies, signal), expired]);
+    await untilAborted(announce(options, dependencies, signal), signal);
   } catch (error) {
     logger.warn("containers end before the cluster knows it", { error: errorText(error) });
   } finally {

@@ -34,7 +34,7 @@ import type { CallOptions, Channel, DuplexCall } from "../../channel.js";
 import type { EncodedMessage } from "../../message/encoded-message.js";
 import type { MethodDescriptor } from "../../message/method.js";
 import type { TlsMaterial } from "../../server.js";
-import { NO_CONNECTION, RpcError, StatusCode } from "../../status.js";
+import { channelClosedError, NO_CONNECTION, RpcError, StatusCode } from "../../status.js";
 import { DeadlineTimer } from "../deadline-timer.js";
 import type { CallHost, ClientCall } from "./client-call.js";
 import { ClientSocket, type SocketOwner } from "./client-socket.js";
@@ -155,7 +155,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    const error = closedError();
+    const error = channelClosedError();
     for (const call of this.#waiting) call.finish(error);
     const sockets = [...this.#draining, ...(this.#socket ? [this.#socket] : [])];
     await Promise.all(sockets.map((socket) => socket.close(error)));
@@ -169,7 +169,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   }
 
   submit(call: ClientCall): void {
-    if (this.#isClosed) return call.finish(closedError());
+    if (this.#isClosed) return call.finish(channelClosedError());
     if (this.#socket?.canOpen && this.#waiting.size === 0) {
       return call.start(this.#socket, { hasWaited: false });
     }
@@ -269,10 +269,6 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     const text = `${NO_CONNECTION}. Last error: ${this.#lastFailure}`;
     return new RpcError(StatusCode.unavailable, text);
   }
-}
-
-function closedError(): RpcError {
-  return new RpcError(StatusCode.unavailable, "the channel was closed");
 }
 
 function tooManyCallsError(): RpcError {

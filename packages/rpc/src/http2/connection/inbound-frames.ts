@@ -4,7 +4,7 @@
  * `ConnectionError` or `HpackError`.
  */
 import { unreachable } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
+import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.js";
 import type {
   DataFrame,
   Frame,
@@ -212,10 +212,6 @@ export class InboundFrames {
     if (this.#state.isIdle(streamId)) throw new ConnectionError(errorCode, message);
     this.#state.chargeFrame("idleFrames", "frames of a closed stream");
   }
-}
-
-function protocolError(message: string): ConnectionError {
-  return new ConnectionError(ErrorCode.protocolError, message);
 }
 
 /** Returns the error for a frame on an idle stream (RFC 9113 §5.1). */

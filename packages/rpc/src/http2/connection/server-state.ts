@@ -1,6 +1,6 @@
 /** The server's state of a connection: the streams that the client opens, and an orderly shutdown (§6.8). */
 import { encodeUtf8, equalBytes } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
+import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.js";
 import { STREAM_ID_MAX } from "../frames/frame.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import type { HeaderList } from "../hpack/hpack-decoder.js";
@@ -135,8 +135,4 @@ export class ServerState extends ConnectionState<ServerEvent> {
     this.closedStreams.recordClosed(streamId, "reset");
     if (this.isSettingsAcked) this.chargeFrame("resets", "streams beyond the limit");
   }
-}
-
-function protocolError(message: string): ConnectionError {
-  return new ConnectionError(ErrorCode.protocolError, message);
 }

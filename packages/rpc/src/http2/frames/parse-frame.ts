@@ -3,7 +3,7 @@
  * frame: sizes, stream numbers, padding, values. The connection's state is not checked here.
  * Priorities are deprecated (§5.3.2), so only their size is checked.
  */
-import { ConnectionError, ErrorCode } from "./error-code.js";
+import { ConnectionError, ErrorCode, protocolError } from "./error-code.js";
 import {
   DEFAULT_FRAME_BYTES,
   Flag,
@@ -204,10 +204,6 @@ function sizeError(name: string, length: number, expected: string): ConnectionEr
 
 function sizeText(name: string, length: number, expected: string): string {
   return `${name} has a payload of ${length} bytes, expected ${expected}`;
-}
-
-function protocolError(message: string): ConnectionError {
-  return new ConnectionError(ErrorCode.protocolError, message);
 }
 
 function uint32At(bytes: Uint8Array, offset: number): number {

@@ -1,5 +1,5 @@
 /** A call with one request and one response. */
-import { type Consumer, Deferred } from "@sagong/base";
+import { type Consumer, Deferred, isPromise } from "@sagong/base";
 import type { ServerCall } from "../../handler.js";
 import { RpcError, StatusCode } from "../../status.js";
 import { onlyMessageOf } from "../grpc/message-reader.js";
@@ -84,8 +84,4 @@ export function incompleteRequestError(): RpcError {
 
 export function tooManyRequestMessagesError(path: string): RpcError {
   return new RpcError(StatusCode.unimplemented, `Cannot call ${path}: more than one request`);
-}
-
-function isPromise(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === "object" && value !== null && "then" in value;
 }
