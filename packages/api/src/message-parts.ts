@@ -7,11 +7,26 @@ export const MESSAGE_PARTS = {
   asRoot: ", as root,",
   diskFull: "disk is full",
   historyStart: "starts later, at",
+  hostPathCheck: "hostPath type check failed:",
   imageOwner: "Only pods of the namespace",
   imagePlatform: "is made for",
+  listensOn: ", which listens on",
   needsRegistry: "without a registry",
   noAnswer: "does not answer",
   noImageSource: "No node can provide",
+  notRunning: "not running",
+  otherCluster: "of another cluster,",
+  outsideCluster: "outside the cluster",
   portAnswered: "of this pod is answered by",
   silence: "nothing came for",
 } as const;
+
+/** The kubelet's FailedMount event. Readers pass patterns as the arguments. */
+export function mountFailureText(volume: string, cause: string): string {
+  return `MountVolume.SetUp failed for volume "${volume}" : ${cause}`;
+}
+
+/** A cause in a FailedMount event. Readers pass patterns as the arguments. */
+export function wrongPathText(volume: string, path: string, expected: string): string {
+  return `persistentvolume "${volume}": path "${path}" is not a ${expected}`;
+}

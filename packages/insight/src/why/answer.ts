@@ -104,6 +104,11 @@ export function withNamespace(about: string, { metadata }: KubeObject): string {
   return metadata.namespace === undefined ? about : `${about} -n ${metadata.namespace}`;
 }
 
+/** Says how often a container has restarted. Answers that differ only in this are merged. */
+export function restartsText(count: number | string): string {
+  return count === 1 ? "restarted once" : `restarted ${count} times`;
+}
+
 export function healthyAnswer(about: string, text: string): Answer {
   return { about, isWell: true, text };
 }

@@ -1,6 +1,8 @@
 /** Merges the answers about similar objects, so that ten pods with one problem are shown once. Pure. */
 import { groupBy } from "@sagong/base";
-import type { Answer } from "./answer.js";
+import { type Answer, restartsText } from "./answer.js";
+
+const RESTARTS = new RegExp(`${restartsText(1)}|${restartsText("[0-9]+")}`, "g");
 
 /**
  * Merges answers that differ only in their object. The merged answers keep the order of their first
@@ -40,6 +42,6 @@ function mergeKeyOf({ about, evidence: _evidence, ...rest }: Answer): string {
   );
   return text
     .replaceAll(name, "*")
-    .replaceAll(/restarted (?:once|\d+ times)/g, "restarted")
+    .replaceAll(RESTARTS, "restarted")
     .replaceAll(/\b(?:\d+[smhdy])+\b/g, "a while");
 }

@@ -1,5 +1,5 @@
 /** `sagong dev run`: runs a command in a new container with the settings of a service. */
-import { ifFound, PODS } from "@sagong/api";
+import { ifFound, MESSAGE_PARTS, PODS } from "@sagong/api";
 import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -31,6 +31,9 @@ import {
   variablesOf,
 } from "./command-flags.js";
 import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.js";
+
+/** Refusals of an attach, from our node or in Kubernetes' words. The pod's status follows later. */
+const CONTAINER_GONE = new RegExp(`${MESSAGE_PARTS.notRunning}|not found|completed`, "i");
 
 interface Flags extends CommandFlags {
   readonly rm: boolean;
@@ -160,10 +163,7 @@ async function followLogUntilExit(
     : undefined;
   const inputEnd = input?.catch((error: unknown) => {
     // The program may end before its input is connected.
-    const isOver =
-      ending.signal.aborted ||
-      signal.aborted ||
-      /not running|not found|completed/i.test(errorText(error));
+    const isOver = ending.signal.aborted || signal.aborted || CONTAINER_GONE.test(errorText(error));
     if (!isOver) printError(io, `error: the input of ${service} is lost: ${errorText(error)}`);
   });
   try {

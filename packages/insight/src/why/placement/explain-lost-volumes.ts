@@ -1,5 +1,11 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
-import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
+import {
+  mountFailureText,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  wrongPathText,
+} from "@sagong/api";
 import { savedClaimsOf } from "@sagong/api/extensions";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
 import { volumeClaimName, volumeClaimNames } from "@sagong/api/types";
@@ -8,8 +14,9 @@ import type { Facts } from "../facts.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
 /** Matches the node agent's event, and captures the names of the pod's volume and the folder. */
-const MISSING_FOLDER =
-  /for volume "([^"]+)" : persistentvolume .* path "([^"]+)" is not a directory/;
+const MISSING_FOLDER = new RegExp(
+  mountFailureText('([^"]+)', wrongPathText(".*", '([^"]+)', "directory")),
+);
 
 export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
   const { namespace = "" } = pod.metadata;

@@ -21,6 +21,7 @@ import {
   type Answer,
   nameOf,
   problemAnswer,
+  restartsText,
   VERDICTS,
   withNamespace,
   withoutHelp,
@@ -236,8 +237,7 @@ function explainCrash(
 ): Answer {
   const { pod, container, place, status } = placed;
   const restarts = status?.restartCount ?? 0;
-  const again =
-    restarts === 0 ? "" : `; restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
+  const again = restarts === 0 ? "" : `; ${restartsText(restarts)}`;
   const lines = facts.log({
     namespace: pod.metadata.namespace ?? "",
     pod: pod.metadata.name,

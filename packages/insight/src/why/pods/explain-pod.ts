@@ -8,13 +8,14 @@ import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";
 import { explainRefusedRequests } from "../access/explain-binding.js";
 import {
-  withNamespace,
   type Answer,
+  combineProblems,
+  healthyAnswer,
   nameOf,
   problemAnswer,
-  healthyAnswer,
-  combineProblems,
+  restartsText,
   withCauses,
+  withNamespace,
   withoutHelp,
 } from "../answer.js";
 import { explainBrokenReferences } from "../broken-reference.js";
@@ -127,10 +128,9 @@ function describeReady(facts: Facts, pod: Stored<Pod>): Answer {
   const end = restarted?.lastState?.terminated;
   if (!restarted || !end) return healthyAnswer(about, "is ready");
   const ago = end.finishedAt === undefined ? "" : ` ${ageOf(end.finishedAt, facts.nowMs)} ago`;
-  const count = restarted.restartCount === 1 ? "once" : `${restarted.restartCount} times`;
   return healthyAnswer(
     about,
-    `is ready; its container ${restarted.name} was restarted ${count}, last${ago} after ${end.reason ?? "its end"} (exit code ${end.exitCode})`,
+    `is ready; its container ${restarted.name} was ${restartsText(restarted.restartCount)}, last${ago} after ${end.reason ?? "its end"} (exit code ${end.exitCode})`,
   );
 }
 

@@ -2,16 +2,22 @@
  * Explains a pod whose volume needs a folder, file or device that its node does not have. The node
  * names only the path, in an event. Pure.
  */
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Stored } from "@sagong/api";
+import {
+  MESSAGE_PARTS,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type Stored,
+} from "@sagong/api";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
 import { quoteIfNeeded } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 
-/** Messages of the kubelet (`hostPath type check failed: PATH is not a directory`), and of our node. */
-const MISSING =
-  /(?:hostPath type check failed: |path ")(.+?)"? (?:is not an? (directory|file|socket file|character device|block device)|does not exist)$/;
+/** Messages of the kubelet (`hostPath type check failed: PATH is not a directory`), and `wrongPathText`. */
+const MISSING = new RegExp(
+  `(?:${MESSAGE_PARTS.hostPathCheck} |path ")(.+?)"? (?:is not an? (directory|file|socket file|character device|block device)|does not exist)$`,
+);
 /** The hostPath types that make the node create a missing path. */
 const CREATED: Readonly<Record<string, string>> = {
   directory: "DirectoryOrCreate",

@@ -19,8 +19,9 @@ export interface PortHolder {
 }
 
 /** Format of the events that port-findings.ts in the node agent writes. Older events say "no pod's". */
-const HOLDER =
-  /\bby (?:pod ([^\s/]+)\/([^\s,]+))?(?: of another cluster, )?(process \d+ .*?)?(?:, no pod's| outside the cluster)?, which listens on (\S+):(\d+)/;
+const HOLDER = new RegExp(
+  String.raw`\bby (?:pod ([^\s/]+)/([^\s,]+))?(?: ${MESSAGE_PARTS.otherCluster} )?(process \d+ .*?)?(?:, no pod's| ${MESSAGE_PARTS.outsideCluster})?${MESSAGE_PARTS.listensOn} (\S+):(\d+)`,
+);
 const EVERYWHERE: readonly string[] = ["0.0.0.0", "[::]"];
 
 /**

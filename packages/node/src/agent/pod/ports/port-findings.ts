@@ -85,15 +85,17 @@ export function portInUseMessage(
 
 /** Text such as `pod default/a, which listens on 0.0.0.0:8080`. `sagong why` parses it. */
 export function holderText(holder: PortOwner, port: number): string {
-  return `${ownerText(holder)}, which listens on ${formatListenAddress(holder, port)}`;
+  return `${ownerText(holder)}${MESSAGE_PARTS.listensOn} ${formatListenAddress(holder, port)}`;
 }
 
 function ownerText({ pod, outsider }: PortOwner): string {
   const process = outsider && `process ${outsider.pid} (${outsider.program})`;
   if (!pod && process && isSagongProcess(outsider)) return process;
-  if (!pod) return process ? `${process} outside the cluster` : "a process outside the cluster";
+  if (!pod) return `${process ?? "a process"} ${MESSAGE_PARTS.outsideCluster}`;
   const name = `pod ${pod.namespace}/${pod.name}`;
-  return process ? `${name} of another cluster, ${process} in ${outsider.nodeFolder}` : name;
+  return process
+    ? `${name} ${MESSAGE_PARTS.otherCluster} ${process} in ${outsider.nodeFolder}`
+    : name;
 }
 
 /**

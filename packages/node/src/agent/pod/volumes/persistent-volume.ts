@@ -4,7 +4,7 @@
  */
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Stored } from "@sagong/api";
+import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { csiVolumeOf } from "@sagong/api/types";
 import { isMounted } from "../../runtime/mounts.js";
@@ -80,7 +80,7 @@ async function resolveVolumePath(
   const stats = statSync(path, { throwIfNoEntry: false });
   if (spec.volumeMode === "Block") {
     if (stats?.isBlockDevice()) return path;
-    throw new VolumeError(`persistentvolume "${name}": path "${path}" is not a block device`);
+    throw new VolumeError(wrongPathText(name, path, "block device"));
   }
   if (stats?.isBlockDevice()) {
     const target = join(dirname(link), DEVICES_FOLDER, name);
@@ -88,8 +88,7 @@ async function resolveVolumePath(
     await sources.mountDevice({ ...source, pod, target, isReadOnly, group });
     return target;
   }
-  if (!stats?.isDirectory())
-    throw new VolumeError(`persistentvolume "${name}": path "${path}" is not a directory`);
+  if (!stats?.isDirectory()) throw new VolumeError(wrongPathText(name, path, "directory"));
   if (group && !isReadOnly) applyFsGroup(path, { ...group, isReadOnly: false });
   return path;
 }

@@ -2,6 +2,7 @@
  * Manages one pod's volumes. Creates them before the containers start, and later updates config
  * maps, secrets and similar volumes. If one volume fails, the others are still updated.
  */
+import { mountFailureText } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { PodEventSink } from "../pod-event.js";
 import type { PodObservation } from "../pod-observation.js";
@@ -77,6 +78,6 @@ export class PodVolumes {
 
 function eventOf(failure: VolumeError): { readonly reason: string; readonly message: string } {
   if (failure instanceof DeviceError) return { reason: failure.reason, message: failure.told };
-  const message = `MountVolume.SetUp failed for volume "${failure.volume}" : ${failure.message}`;
+  const message = mountFailureText(String(failure.volume), failure.message);
   return { reason: "FailedMount", message };
 }

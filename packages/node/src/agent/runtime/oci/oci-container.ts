@@ -12,6 +12,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, hasCode, type Logger } from "@sagong/base";
 import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base/real";
 import { readGroup } from "../cgroups/pod-cgroups.js";
@@ -176,7 +177,10 @@ export class OciContainer extends LocalContainer<OciRecord> {
     const { config, logPath } = this.record;
     const isRunning = (): boolean => this.phase === "running";
     if (!isRunning()) {
-      throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
+      throw new RuntimeError(
+        "NotRunning",
+        `container ${config.name} is ${MESSAGE_PARTS.notRunning}`,
+      );
     }
     const { clock, logger } = this.#dependencies;
     const { tty = false } = config;

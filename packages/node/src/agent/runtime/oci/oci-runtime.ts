@@ -16,6 +16,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, type FSWatcher, mkdirSync, watch } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, Mutex } from "@sagong/base";
 import { readIdMaps } from "@sagong/base/real";
 import type { RegistrySettings } from "../../../images/registry-client/registry-settings.js";
@@ -329,7 +330,10 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   #execTargetOf(containerId: string): ExecTarget {
     const { state, folder, config } = this.containers.get(containerId);
     if (state.phase !== "running") {
-      throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
+      throw new RuntimeError(
+        "NotRunning",
+        `container ${config.name} is ${MESSAGE_PARTS.notRunning}`,
+      );
     }
     const { clock } = this.#dependencies;
     return { id: containerId, folder, runc: this.#runc, user: state.user, clock };

@@ -8,6 +8,7 @@ import { execFile, spawn } from "node:child_process";
 import { chmodSync, chownSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { isSameProcess, signalProcess } from "@sagong/base/real";
 import { readGroup } from "../cgroups/pod-cgroups.js";
@@ -211,7 +212,10 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
   attach(request: AttachRequest): ContainerStreams {
     const { wrapper, child, config } = this.record;
     if (this.phase !== "running" || !this.#pump || !wrapper || !child) {
-      throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
+      throw new RuntimeError(
+        "NotRunning",
+        `container ${config.name} is ${MESSAGE_PARTS.notRunning}`,
+      );
     }
     const { clock } = this.#dependencies;
     const { folder } = this;

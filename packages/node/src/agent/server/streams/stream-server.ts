@@ -9,7 +9,7 @@
  * handle the protocols, and the runtime handles the processes.
  */
 import type { Duplex } from "node:stream";
-import { allContainers } from "@sagong/api";
+import { allContainers, MESSAGE_PARTS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { RequestedStreams } from "@sagong/client/streaming";
@@ -166,7 +166,10 @@ export class StreamServer {
   ): Promise<{ readonly pod: Pod; readonly sandbox: PodSandbox }> {
     const { pod, sandbox } = (await findPod(target, this.#dependencies)) ?? {};
     if (pod && sandbox) return { pod, sandbox };
-    throw new UpgradeError(404, `pod does not exist: "${target.pod}" is not running on this node`);
+    throw new UpgradeError(
+      404,
+      `pod does not exist: "${target.pod}" is ${MESSAGE_PARTS.notRunning} on this node`,
+    );
   }
 
   async #findContainer(sandbox: PodSandbox, target: Target): Promise<ContainerState> {
