@@ -13,6 +13,7 @@ import {
   MemberPromoteRequest,
   MemberUpdateRequest,
 } from "@sagong/kv/client";
+import { RpcError, StatusCode } from "@sagong/rpc";
 import { ClusterError } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
 
@@ -27,8 +28,6 @@ const REPORT_AFTER_MS = 8_000;
 /** Refusals that are worth a retry. */
 const GROUP_ERRORS = ["unhealthy", "tooManyLearners", "tooFewStarted", "learnerNotReady"] as const;
 const TEMPORARY_ERRORS = [...GROUP_ERRORS, "noLeader", "leaderChanged", "timeout"] as const;
-/** The status cannot tell a failed connection from a member that stops. */
-const TRANSPORT_ERROR = /timed out|deadline|connection/i;
 
 /** Adds the member as a learner, and resolves with its --initial-cluster. Rejects with `ClusterError`. */
 export async function addMember(
@@ -125,8 +124,7 @@ async function retryTransientErrors<T>(
     } catch (error) {
       signal.throwIfAborted();
       const waitedMs = clock.monotonicMs() - startMs;
-      const isTemporary =
-        isEtcdError(error, ...TEMPORARY_ERRORS) || TRANSPORT_ERROR.test(errorText(error));
+      const isTemporary = isEtcdError(error, ...TEMPORARY_ERRORS) || isTransportError(error);
       if (!isTemporary || waitedMs > RETRY_LIMIT_MS) {
         if (error instanceof ClusterError) throw error;
         throw new ClusterError(`Cannot ${action}: ${obstacle}: ${errorText(error)}`, {
@@ -140,4 +138,10 @@ async function retryTransientErrors<T>(
     }
     await delay(clock, RETRY_MS, signal);
   }
+}
+
+/** A member that stops answers with the same status as a failed connection. */
+function isTransportError(error: unknown): boolean {
+  if (!(error instanceof RpcError) || isEtcdError(error, "stopped")) return false;
+  return error.code === StatusCode.unavailable || error.code === StatusCode.deadlineExceeded;
 }
