@@ -1,6 +1,6 @@
 /** Gets and reads the image of a compose service. */
 import { isHostImage } from "@sagong/api/extensions";
-import { seededRandom } from "@sagong/base";
+import { errorText, escapeLine, seededRandom } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import {
   hostPlatform,
@@ -29,7 +29,9 @@ export async function findOrPullImage(
     const options = { credentials: [await readDockerConfig(io.env)], signal: io.signal };
     await pullImage(store, image, options, { clock, random: seededRandom(randomSeed()) });
   };
-  await progress.step(`Pulling ${image}`, () => pull().catch(() => {})); // The node reports the error.
+  const failure = await progress.step(`Pulling ${image}`, () => pull().catch(errorText));
+  if (typeof failure === "string" && !io.signal.aborted)
+    progress.say(`Warning: cannot pull ${image}, so the node tries again: ${escapeLine(failure)}`);
   return store.find(fullName(image));
 }
 
