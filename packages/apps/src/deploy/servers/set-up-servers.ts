@@ -33,6 +33,12 @@ export interface SetUpChoice extends ArchiveChoice {
   readonly yes: boolean;
   /** Whether to install this version on the servers of the cluster, too. */
   readonly upgradeServers?: boolean | undefined;
+  /** Whether to close the servers of the cluster, and to encrypt the traffic between them. */
+  readonly secure?: boolean | undefined;
+  /** Node name of a dead server, whose place the one named server takes. */
+  readonly replace?: string | undefined;
+  /** An environment uses the servers of the project, unless servers were named for it. */
+  readonly environment?: string | undefined;
 }
 
 interface InspectedServer {
