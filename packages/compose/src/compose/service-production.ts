@@ -7,7 +7,7 @@ import { isRouteHost, parseRoutePort } from "./route-parts.js";
 
 const HTTP = 80;
 const HTTPS = 443;
-const SERVICE_KEYS = ["x-domain", "x-port", "x-publish", "x-backup"];
+const SERVICE_KEYS = ["x-domain", "x-port", "x-publish", "x-backup", "x-schedule"];
 
 export function productionWishesOf(
   service: Fields,
