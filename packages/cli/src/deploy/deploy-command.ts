@@ -35,6 +35,8 @@ export const deployCommand: Command = (args, io) => {
       "Node for servers, without --archive (default: the one that runs this program)",
     )
     .option("--upgrade-servers", "first install this version of Sagong on all servers")
+    .option("--secure", "close the ports of existing servers, and encrypt the traffic between them")
+    .option("--replace <name>", "replace this dead server with the server that is the argument")
     .addHelpText("after", EXAMPLES);
   return parseAndRun({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];

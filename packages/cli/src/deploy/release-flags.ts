@@ -1,5 +1,5 @@
 import { TIMEOUT_MS } from "@sagong/apps/project";
-import type { Command as Program } from "commander";
+import { type Command as Program, InvalidArgumentError } from "commander";
 import { parseDurationFlag } from "../command-line.js";
 import { collectUnsplit } from "../session/kubectl-flags.js";
 
@@ -21,6 +21,11 @@ export function addDeployedProjectFlags(program: Program): Program {
       "include the services of this profile; may be repeated",
       collectUnsplit,
     )
+    .option(
+      "--environment <name>",
+      "second copy of the project, with compose.NAME.yaml and .env.NAME, in the namespace PROJECT-NAME",
+      parseEnvironment,
+    )
     .option("-n, --namespace <name>", "namespace (default: the name of the project)")
     .option(
       "--kubeconfig <file>",
@@ -37,4 +42,12 @@ export function addReleaseFlags(program: Program): Program {
       `maximum time for a migration, or for a service to become ready (default: ${TIMEOUT_MS / 60_000}m)`,
       parseDurationFlag,
     );
+}
+
+/** `compose.override.yaml` and the namespace `PROJECT-rehearsal` have other purposes. */
+function parseEnvironment(name: string): string {
+  if (name === "override" || name === "rehearsal")
+    throw new InvalidArgumentError("This name is reserved. Expected a name such as staging.");
+  if (/^[a-z](?:[-a-z0-9]{0,18}[a-z0-9])?$/.test(name)) return name;
+  throw new InvalidArgumentError("Expected up to 20 lower-case letters, digits and hyphens.");
 }

@@ -35,6 +35,8 @@ export interface DeployFlags extends ReleaseFlags, AcmeFlags {
   readonly archive?: string;
   readonly serverNode?: string;
   readonly upgradeServers?: boolean;
+  readonly secure?: boolean;
+  readonly replace?: string;
 }
 
 interface Deployment {
@@ -65,6 +67,9 @@ export async function deployProject(
     archive,
     serverNode,
     upgradeServers,
+    secure: flags.secure,
+    replace: flags.replace,
+    environment: flags.environment,
   };
   checkTarget(choice, io);
   const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);

@@ -18,6 +18,7 @@ export interface DeployedProjectFlags {
   readonly projectName?: string;
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
+  readonly environment?: string;
   readonly namespace?: string;
   readonly kubeconfig?: string;
   readonly context?: string;
@@ -52,8 +53,9 @@ export function loadDeployedProject(
   return loadProject(choice, { ...io, env: { ...io.env, HELM_NAMESPACE: namespace } });
 }
 
-export function namespaceOf({ namespace }: DeployedProjectFlags, project: string): string {
-  return namespace ?? dnsLabel(project);
+export function namespaceOf(flags: DeployedProjectFlags, project: string): string {
+  const { namespace, environment } = flags;
+  return namespace ?? `${dnsLabel(project)}${environment === undefined ? "" : `-${environment}`}`;
 }
 
 /**
@@ -96,5 +98,14 @@ export async function knownTarget(flags: DeployedProjectFlags, io: Io): Promise<
         })
       : { name, folder: projectFolder(selectProject(flags, 1)) };
   const namespace = namespaceOf(flags, project.name);
-  return { folder: project.folder, servers: [], flags, namespace, yes: false, mayInstall: false };
+  const { environment } = flags;
+  return {
+    folder: project.folder,
+    servers: [],
+    flags,
+    namespace,
+    environment,
+    yes: false,
+    mayInstall: false,
+  };
 }
