@@ -1,4 +1,5 @@
 /** Parts of a cluster, for the command line. Not a public API. */
+export { FIREWALL_ALLOW, parseAllowedRanges } from "./firewall/allowed-ranges.js";
 export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";
 export type { BackupSchedule } from "./layout/backup-schedule.js";

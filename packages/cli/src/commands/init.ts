@@ -23,6 +23,7 @@ import {
 import { createProgram, parseIpAddress, parseArguments } from "../command-line.js";
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
+import { addProtectionFlags } from "../daemon/protection-flags.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
 
@@ -45,9 +46,8 @@ Examples:
   sagong init                                       start it again with all its data`;
 
 export async function initCommand(args: readonly string[], io: Io): Promise<number> {
-  const program = addBackupFlags(
-    addEndpointFlags(addPublicPortsFlags(addNodeFlags(createProgram("sagong init", io)))),
-  )
+  const program = addPublicPortsFlags(addNodeFlags(createProgram("sagong init", io)));
+  addBackupFlags(addEndpointFlags(addProtectionFlags(program)))
     .description(
       "Start the first machine of a control plane that other machines can join (Linux, root).",
     )

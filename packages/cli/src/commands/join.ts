@@ -32,6 +32,7 @@ import {
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
+import { addProtectionFlags } from "../daemon/protection-flags.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
@@ -104,7 +105,7 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
 
 function declareFlags(io: Io): Program {
   const program = addPublicPortsFlags(addNodeFlags(createProgram("sagong join", io)));
-  return addBackupFlags(addEndpointFlags(program))
+  return addBackupFlags(addEndpointFlags(addProtectionFlags(program)))
     .description("Add this machine to a cluster that runs on other machines (Linux, root).")
     .argument(
       "[host:port]",
