@@ -9,7 +9,7 @@
  * - runc for containers, conmon for those that Sagong 0.1 has started, and busybox, nginx and
  *   PostgreSQL for images;
  * - Patroni, which fails over PostgreSQL with the store;
- * - sshd for the servers of deployments;
+ * - mmdebstrap, sshd, WireGuard, patchelf, nmap and tcpdump for the servers of deployments;
  * - pebble, an ACME server for tests;
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
@@ -64,11 +64,14 @@ const DEBIAN = {
   iptables: "iptables",
   "mkfs.ext4": "e2fsprogs",
   "mkfs.xfs": "xfsprogs",
+  mmdebstrap: "mmdebstrap",
   newuidmap: "uidmap",
   nft: "nftables",
   nginx: "nginx",
+  nmap: "nmap",
   openssl: "openssl",
   pasta: "passt",
+  patchelf: "patchelf",
   patroni: "patroni python3-etcd",
   pebble: "pebble",
   podman: "podman",
@@ -80,7 +83,9 @@ const DEBIAN = {
   slirp4netns: "slirp4netns",
   sshd: "openssh-server",
   "systemd-analyze": "systemd",
+  tcpdump: "tcpdump",
   unzip: "unzip",
+  wg: "wireguard-tools wireguard-go",
   wirefilter: "vde-wirefilter vde-switch",
   zsh: "zsh",
   "/usr/lib/cni/bridge": "containernetworking-plugins",

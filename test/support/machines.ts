@@ -37,19 +37,37 @@ export class Machine {
     this.#hasOwnProcesses = hasOwnProcesses;
   }
 
-  /** With `hasOwnProcesses`, the machine sees only its own processes, and all of them end with it. */
+  /**
+   * With `hasOwnProcesses`, the machine sees only its own processes, and all of them end with it.
+   * `init` is a command line that `boot()` runs as process 1.
+   */
   static async open(
     name: string,
-    { hasOwnProcesses = false }: { readonly hasOwnProcesses?: boolean } = {},
+    {
+      hasOwnProcesses = false,
+      init,
+    }: { readonly hasOwnProcesses?: boolean; readonly init?: string } = {},
   ): Promise<Machine> {
     // A shell that waits for a command also reaps orphans, as the first process must.
-    const stay = hasOwnProcesses ? "cat && exit" : "exec sleep infinity";
+    const idle = hasOwnProcesses ? "cat && exit" : "exec sleep infinity";
+    const stay = init === undefined ? idle : `read -r _ && exec ${init}`;
     const prepare = `mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && echo up && ${stay}`;
     const processes = hasOwnProcesses ? ["--pid", "--kill-child", "--mount-proc"] : [];
     const words = ["--net", "--mount", "--propagation=private", ...processes, "sh", "-c", prepare];
-    const holder = spawn("unshare", words, { stdio: ["pipe", "pipe", "inherit"] });
+    // An init does not read its input, so only a signal can end it together with this process.
+    const holder = spawn("setpriv", ["--pdeathsig=KILL", "unshare", ...words], {
+      stdio: ["pipe", "pipe", "inherit"],
+    });
     await once(holder.stdout, "data");
     return new Machine(name, holder, hasOwnProcesses);
+  }
+
+  boot(): void {
+    this.#holder.stdin?.end("\n");
+  }
+
+  get isRunning(): boolean {
+    return this.#holder.exitCode === null && this.#holder.signalCode === null;
   }
 
   get pid(): number {
@@ -90,9 +108,7 @@ export class Machine {
 
   async close(): Promise<void> {
     this.#holder.kill("SIGKILL");
-    if (this.#holder.exitCode === null && this.#holder.signalCode === null) {
-      await once(this.#holder, "exit");
-    }
+    if (this.isRunning) await once(this.#holder, "exit");
   }
 }
 

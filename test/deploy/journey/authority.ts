@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import type { Machine } from "../../support/machines.js";
 import { retryUntil } from "../../support/until.js";
-import { LAPTOP_ADDRESS } from "../support/test-server.js";
+import { LAPTOP_ADDRESS } from "../support/cloud-network.js";
 import { spawnDaemon } from "../../support/spawn-daemon.js";
 
 export interface Authority {

@@ -81,8 +81,12 @@ export async function findDatabaseServer(journey: Journey): Promise<TestServer> 
 }
 
 /** Visits the domain at one server with curl, which checks the certificate. */
-export function curl(journey: Journey, { address }: TestServer, words: string): Promise<string> {
-  const resolve = [80, 443].map((port) => `--resolve ${DOMAIN}:${port}:${address}`).join(" ");
+export function curl(
+  journey: Journey,
+  { publicAddress }: TestServer,
+  words: string,
+): Promise<string> {
+  const resolve = [80, 443].map((port) => `--resolve ${DOMAIN}:${port}:${publicAddress}`).join(" ");
   return journey.site.laptop.runOrThrow(
     `curl -sS --fail-with-body --noproxy '*' -m 5 --cacert ${journey.rootFile} ${resolve} ${words}`,
   );

@@ -13,7 +13,7 @@ export async function openJourney(
   trace: Journey["trace"],
 ): Promise<{ readonly journey: Journey; readonly close: () => Promise<void> }> {
   const names = ["a", "b", "c", "vault"] as const;
-  const site = await openSite({ names, root: "bare", diskBytes: DISK_BYTES });
+  const site = await openSite({ names, versions: { b: 11, c: 13 }, diskBytes: DISK_BYTES });
   let authority: Authority | undefined;
   const close = (): Promise<void> => {
     authority?.close();
@@ -27,8 +27,8 @@ export async function openJourney(
         `mkdir -p ${folder}${path} ${path} && mount --bind ${folder}${path} ${path}`,
       );
     authority = await startAuthority(site.laptop, folder, {
-      [DOMAIN]: [a.address, b.address, c.address],
-      [VAULT_HOST]: [vault.address],
+      [DOMAIN]: [a.publicAddress, b.publicAddress, c.publicAddress],
+      [VAULT_HOST]: [vault.publicAddress],
     });
     const { rootFile, acmeFlags } = authority;
     const journey = { site, servers: [a, b, c], rootFile, acmeFlags, trace, version: 1 };

@@ -24,7 +24,7 @@ export async function withVisitors<T>(
   work: (visits: readonly Visit[]) => Promise<T>,
 ): Promise<{ readonly result: T; readonly visits: readonly Visit[] }> {
   const [program, ...words] = [...site.laptop.prefix, process.execPath, PROGRAM];
-  const args = [...words, DOMAIN, rootFile, ...servers.map(({ address }) => address)];
+  const args = [...words, DOMAIN, rootFile, ...servers.map(({ publicAddress }) => publicAddress)];
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
   const closed = once(child, "close");
   const visits: Visit[] = [];

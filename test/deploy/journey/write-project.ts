@@ -48,12 +48,12 @@ async function writeBackupAccess({ site }: Journey, folder: string): Promise<voi
   await servers.vault.runOrThrow(
     `echo '${readFileSync(`${key}.pub`, "utf8")}' >>/etc/ssh/test_users && install -d -o deploy /home/backups`,
   );
-  const scanned = await laptop.runOrThrow(`ssh-keyscan -t ed25519 ${servers.vault.address}`);
+  const scanned = await laptop.runOrThrow(`ssh-keyscan -t ed25519 ${servers.vault.publicAddress}`);
   writeFileSync(
     `${project}/.env`,
     `RESTIC_PASSWORD=only-for-this-test
 SSH_PRIVATE_KEY="${readFileSync(key, "utf8")}"
-SSH_KNOWN_HOSTS="${scanned.replace(servers.vault.address, VAULT_HOST)}"
+SSH_KNOWN_HOSTS="${scanned.replace(servers.vault.publicAddress, VAULT_HOST)}"
 `,
   );
 }

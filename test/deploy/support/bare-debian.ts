@@ -1,19 +1,27 @@
 /**
- * The root of a rented server: the smallest Debian with sshd and sudo. Test servers have no internet,
- * so its apt reads a folder with the packages that Sagong installs. The first use downloads and
+ * The root of a rented server: the smallest Debian with systemd, sshd and sudo. Test servers have
+ * no internet, so its apt reads a folder with the packages that Sagong installs. The first use downloads and
  * builds it, which takes a minute or two.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { run } from "../../support/tools.js";
 
+const SUITES = { 11: "bullseye", 12: "bookworm", 13: "trixie" } as const;
+export type DebianVersion = keyof typeof SUITES;
+
 const CACHE = "/var/cache/sagong-tests";
 const BUILD_MS = 900_000;
 const OFFERED =
-  "attr ca-certificates conntrack containernetworking-plugins iproute2 iptables kmod nftables restic runc";
+  "attr ca-certificates conntrack containernetworking-plugins iproute2 iptables kmod libatomic1 nftables restic runc wireguard-tools";
+/** These units would change the real machine's kernel, or start work at a random time. */
+const MASKED =
+  "apt-daily.timer apt-daily-upgrade.timer console-getty.service getty.target systemd-binfmt.service systemd-modules-load.service systemd-sysctl.service";
 
 const CUSTOMIZE = `
-  apt-get install --yes --quiet --download-only --no-install-recommends ${OFFERED}
+  apt-get install --yes --quiet --download-only --no-install-recommends ${OFFERED} $(apt-cache pkgnames wireguard-go)
+  systemctl --quiet mask ${MASKED}
+  : >/etc/machine-id && rm -f /var/lib/dbus/machine-id
   mkdir /usr/share/packages && cd /usr/share/packages && mv /var/cache/apt/archives/*.deb .
   for file in *.deb; do
     dpkg-deb --field "$file"
@@ -21,16 +29,23 @@ const CUSTOMIZE = `
   done >Packages
   echo 'deb [trusted=yes] file:/usr/share/packages ./' >/etc/apt/offline.list`;
 
+/** Debian 11 relies on the kernel's WireGuard. This machine may lack it, so the root gets its wireguard-go. */
+const LEND_WIREGUARD = `cp /usr/bin/wireguard-go root/usr/bin &&
+  install -D -t root/usr/lib/lent $(ldd /usr/bin/wireguard-go | grep -o '/[^ ]*') &&
+  patchelf --set-interpreter $(cd root && echo /$(ls usr/lib/lent/ld-*)) --set-rpath /usr/lib/lent root/usr/bin/wireguard-go`;
+
 /** Resolves with the folder of the root. Needs root and mmdebstrap. */
-export async function buildBareDebian(): Promise<string> {
+export async function buildBareDebian(version: DebianVersion): Promise<string> {
   const sum = createHash("sha256").update(CUSTOMIZE).digest("hex");
-  const root = `${CACHE}/debian-${sum.slice(0, 12)}`;
+  const root = `${CACHE}/debian-${version}-${sum.slice(0, 12)}`;
   if (existsSync(root)) return root;
   mkdirSync(CACHE, { recursive: true });
   const folder = mkdtempSync(`${CACHE}/building-`);
-  const build = `chmod 755 . && mmdebstrap --quiet --variant=apt --include=mount,openssh-server,sudo \\
-      --customize-hook='chroot "$1" sh -ec "$CUSTOMIZE"' bookworm root &&
-    mv root/etc/apt/offline.list root/etc/apt/sources.list`;
+  // Debian's own images have a merged /usr since version 10, but mmdebstrap only since 12.
+  const merge = version === 11 ? "--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr" : "";
+  const build = `chmod 755 . && mmdebstrap --quiet --variant=apt ${merge} --include=dbus,libpam-systemd,mount,openssh-server,sudo,systemd-sysv \\
+      --customize-hook='chroot "$1" sh -ec "$CUSTOMIZE"' ${SUITES[version]} root &&
+    mv root/etc/apt/offline.list root/etc/apt/sources.list ${version === 11 ? `&& ${LEND_WIREGUARD}` : ""}`;
   // Mounts of a failed build end with its namespace.
   const { code, stdout, stderr } = await run("unshare", ["--mount", "sh", "-c", build], {
     cwd: folder,

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Boots a test server in new namespaces: mounts its root, and starts sshd and the stand-in for systemd.
+# Boots a test server in new namespaces: mounts its root, and starts systemd. Run it as process 1.
 # Variables: NAME, BASE (the root to begin with), FOLDER (for the server's disk), GROUP (its control group),
 # SHARED (optional: files and folders of the real machine that the server can read, one in each line).
-# With arguments, the server runs that command instead of its services.
+# With arguments, the server runs that command instead of systemd.
 set -eu
 
 mount_root() {
@@ -25,7 +25,18 @@ mount_root() {
   mount -t proc proc proc
   mount -t sysfs sys sys
   mount -t tmpfs -o mode=755 run run
-  mount --rbind /dev dev
+}
+
+# systemd must find none of the real machine's terminals and disks, and change none of its settings.
+hide_hardware() {
+  mount -t tmpfs -o mode=755 dev dev
+  mkdir dev/net dev/pts
+  for node in full fuse net/tun null random tty urandom zero; do
+    [ ! -e /dev/$node ] || cp -a /dev/$node dev/$node
+  done
+  mount -t devpts -o newinstance,ptmxmode=666,gid=5 pts dev/pts && ln -s pts/ptmx dev/ptmx
+  mount -o remount,bind,ro sys
+  for part in fs kernel vm; do mount --bind -o ro proc/sys/$part proc/sys/$part; done
 }
 
 mount_shared() {
@@ -54,19 +65,19 @@ enter_group() {
 }
 
 start_services() {
+  hostname "$NAME"
+  # Since version 256, systemd accepts version 1 of control groups only with this argument.
+  [ $# != 0 ] || exec env container=other /sbin/init SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
   # With version 2, a group that has processes cannot give controllers to its children.
   if [ -e /sys/fs/cgroup/cgroup.procs ]; then
     mkdir /sys/fs/cgroup/init && echo $$ >/sys/fs/cgroup/init/cgroup.procs
   fi
-  hostname "$NAME"
-  [ $# = 0 ] || exec "$@"
-  mkdir -p /run/sshd
-  /usr/sbin/sshd -f /etc/ssh/test_config -E /run/sshd.log
-  systemctl boot
+  exec "$@"
 }
 
 if [ "${1:-}" = services ]; then shift; start_services "$@"; exit; fi
 mount_root
+if [ $# = 0 ]; then hide_hardware; else mount --rbind /dev dev; fi
 mount_shared
 enter_group
 cp "$0" run/boot.sh

@@ -1,21 +1,22 @@
 /**
- * Servers and a laptop on one switch, without a way to any other network. The laptop has this
+ * Servers and a laptop in the network of cloud-network.ts. The laptop has this
  * machine's files and programs. Its `ssh` knows the servers by their names, and reads no other
  * configuration. The servers ask the laptop for DNS, where a test may start a server.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { hasMachines, type Machine, openLan } from "../../support/machines.js";
+import { hasMachines, Machine } from "../../support/machines.js";
 import { repositoryRoot } from "../../support/repository-root.js";
 import type { Outcome, RunOptions } from "../../support/tools.js";
-import { buildBareDebian } from "./bare-debian.js";
-import { LAPTOP_ADDRESS, ROUTER_ADDRESS, runOnHost, SUBNET, TestServer } from "./test-server.js";
+import { buildBareDebian, type DebianVersion } from "./bare-debian.js";
+import { connectLaptop, PUBLIC_SUBNET } from "./cloud-network.js";
+import { runOnHost, TestServer } from "./test-server.js";
 
 export interface SiteOptions<Name extends string> {
   /** Host names of the servers. Their addresses are 10.53.0.11, 10.53.0.12 and so on. */
   readonly names: readonly Name[];
-  /** `bare`: a Debian with only sshd and sudo. `host`: this machine's programs, which is quicker. */
-  readonly root: "bare" | "host";
+  /** Default: Debian 12. */
+  readonly versions?: Partial<Record<Name, DebianVersion>>;
   /** Gives each server a disk of this size, which a test can fill. */
   readonly diskBytes?: number;
 }
@@ -23,6 +24,8 @@ export interface SiteOptions<Name extends string> {
 export interface Site<Name extends string> {
   readonly servers: Readonly<Record<Name, TestServer>>;
   readonly laptop: Machine;
+  /** Its bridge `br0` carries all packets between servers. */
+  readonly router: Machine;
   /** An empty folder for the project. */
   readonly project: string;
   /** Variables for programs on the laptop: its `ssh`, its home, and no kubeconfig. */
@@ -44,7 +47,7 @@ const FIRST_NUMBER = 11;
 /** Whether a site can be opened. Throws in CI, where it must be possible. */
 export function hasSites(): boolean {
   if (!hasMachines()) return false;
-  const missing = ["/usr/sbin/sshd", "/usr/bin/restic"].filter((path) => !existsSync(path));
+  const missing = ["/usr/bin/mmdebstrap", "/usr/bin/ssh"].filter((path) => !existsSync(path));
   if (missing.length === 0) return true;
   if (process.env["CI"] === "true")
     throw new Error(`${missing.join(", ")}: not there; run node scripts/install-tools.mjs as root`);
@@ -54,25 +57,25 @@ export function hasSites(): boolean {
 
 export async function openSite<Name extends string>({
   names,
-  root,
+  versions,
   diskBytes,
 }: SiteOptions<Name>): Promise<Site<Name>> {
-  const base = root === "bare" ? await buildBareDebian() : "/";
+  const bases: string[] = [];
+  for (const name of names) bases.push(await buildBareDebian(versions?.[name] ?? 12));
   const folder = mkdtempSync(`${tmpdir()}/sagong-site-`);
-  const lan = await openLan({ laptop: [`${LAPTOP_ADDRESS}/24`] });
-  const { router } = lan;
-  const [laptop] = lan.machines as readonly [Machine]; // The network has this one machine.
-  const common = { base, router, diskBytes, siteFolder: folder };
+  const [router, laptop] = await Promise.all([Machine.open("router"), Machine.open("laptop")]);
+  const common = { router, diskBytes, siteFolder: folder };
   const servers = names.map(
-    (name, index) => new TestServer({ ...common, name, number: FIRST_NUMBER + index }),
+    (name, at) =>
+      new TestServer({ ...common, name, base: bases[at] ?? "", number: FIRST_NUMBER + at }),
   );
   const close = async (): Promise<void> => {
     await Promise.all(servers.map((server) => server.destroy()));
-    await lan.close();
+    await Promise.all([router.close(), laptop.close()]);
     rmSync(folder, { recursive: true });
   };
   try {
-    await router.runOrThrow(`ip address add ${ROUTER_ADDRESS}/24 dev br0`);
+    await connectLaptop(router, laptop);
     await writeLaptopFiles(folder, servers);
     for (const server of servers) await server.switchOn();
   } catch (error) {
@@ -88,6 +91,7 @@ export async function openSite<Name extends string>({
   return {
     servers: Object.fromEntries(servers.map((one) => [one.name, one])) as Record<Name, TestServer>, // Each name has a server.
     laptop,
+    router,
     project,
     env,
     // Entering the laptop changes the working folder.
@@ -107,8 +111,10 @@ async function writeLaptopFiles(folder: string, servers: readonly TestServer[]):
   for (const key of ["host-key", "user-key"])
     await runOnHost(`ssh-keygen -q -t ed25519 -N '' -f ${folder}/${key}`);
   const hostKey = readFileSync(`${folder}/host-key.pub`, "utf8");
-  writeFileSync(`${folder}/known-hosts`, `${SUBNET}.*,[${SUBNET}.*]:2222 ${hostKey}`);
-  const aliases = servers.map(({ name, address }) => `Host ${name}\n  HostName ${address}\n`);
+  writeFileSync(`${folder}/known-hosts`, `${PUBLIC_SUBNET}.*,[${PUBLIC_SUBNET}.*]:2222 ${hostKey}`);
+  const aliases = servers.map(
+    ({ name, publicAddress }) => `Host ${name}\n  HostName ${publicAddress}\n`,
+  );
   writeFileSync(
     `${folder}/ssh-config`,
     `${aliases.join("")}Host *

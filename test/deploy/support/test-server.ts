@@ -1,13 +1,15 @@
 /**
- * A server for tests of `sagong deploy`: namespaces with a root, a host name, control groups and sshd
- * of their own. Its disk outlives a power failure. `root` and `deploy`, who has sudo, may log in.
+ * A server for tests of `sagong deploy`: namespaces with a root, a host name, control groups, systemd
+ * and sshd of their own. Its disk outlives a power failure. `root` and `deploy`, who has sudo, may log in.
  */
+import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Machine } from "../../support/machines.js";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { type Outcome, run } from "../../support/tools.js";
 import { retryUntil } from "../../support/until.js";
+import { connectServer, LAPTOP_ADDRESS, PUBLIC_SUBNET, SUBNET } from "./cloud-network.js";
 
 export interface ServerSettings {
   readonly name: string;
@@ -22,12 +24,20 @@ export interface ServerSettings {
   readonly diskBytes?: number | undefined;
 }
 
-export const SUBNET = "10.53.0";
-export const LAPTOP_ADDRESS: string = `${SUBNET}.100`;
-export const ROUTER_ADDRESS: string = `${SUBNET}.254`;
-
 const SCRIPTS = `${repositoryRoot()}/test/deploy/support`;
 const PATH = "/usr/local/bin:/usr/sbin:/usr/bin";
+const ENTER = [
+  "nsenter",
+  "--target=1",
+  "--uts",
+  "--cgroup",
+  "env",
+  "-i",
+  `PATH=${PATH}`,
+  "HOME=/root",
+];
+const BOOT_MS = 60_000;
+const SHUTDOWN_MS = 240_000;
 const POWER_OFF_MS = 60_000;
 const SSHD_CONFIG = `Port 22
 Port 2222
@@ -36,12 +46,15 @@ AuthorizedKeysFile /etc/ssh/test_users
 PasswordAuthentication no
 KbdInteractiveAuthentication no
 Subsystem sftp internal-sftp
+UsePAM yes
 LogLevel VERBOSE
 `;
 
 export class TestServer {
   readonly name: string;
   readonly address: string;
+  /** The address at which the laptop reaches it. */
+  readonly publicAddress: string;
   readonly #settings: ServerSettings;
   readonly #folder: string;
   readonly #group: string;
@@ -50,6 +63,7 @@ export class TestServer {
   constructor(settings: ServerSettings) {
     this.name = settings.name;
     this.address = `${SUBNET}.${settings.number}`;
+    this.publicAddress = `${PUBLIC_SUBNET}.${settings.number}`;
     this.#settings = settings;
     this.#folder = join(settings.siteFolder, settings.name);
     this.#group = `${basename(settings.siteFolder)}-${settings.name}`;
@@ -57,11 +71,13 @@ export class TestServer {
 
   /** Runs a command line as root, without ssh. Does not throw for a non-zero exit code. */
   run(line: string): Promise<Outcome> {
-    return this.#running().run(["sh", "-c", `PATH=${PATH}; ${line}`]);
+    return this.#running().run([...ENTER, "sh", "-c", line]);
   }
 
-  runOrThrow(line: string): Promise<string> {
-    return this.#running().runOrThrow(`PATH=${PATH}; ${line}`);
+  async runOrThrow(line: string): Promise<string> {
+    const { code, stdout, stderr } = await this.run(line);
+    if (code === 0) return stdout.trim();
+    throw new Error(`${this.name}: ${line}: exit code ${code}: ${stderr}${stdout}`);
   }
 
   /** Boots the server. After `destroy()`, it has a new disk. */
@@ -69,15 +85,27 @@ export class TestServer {
     const { name, number, base, router } = this.#settings;
     const isNew = mkdirSync(`${this.#folder}/disk`, { recursive: true }) !== undefined;
     if (isNew) await this.#prepareDisk();
-    const machine = await Machine.open(name, { hasOwnProcesses: true });
+    const init = `env NAME=${name} BASE=${base} FOLDER=${this.#folder} GROUP=${this.#group} sh ${SCRIPTS}/boot.sh`;
+    const machine = await Machine.open(name, { hasOwnProcesses: true, init });
     this.#machine = machine;
-    await router.connectTo(machine, [`to-${name}`, "eth0"]);
-    await router.runOrThrow(`ip link set to-${name} master br0`);
-    await machine.runOrThrow(
-      `ip link set eth0 address 02:53:00:00:00:${number} && ip address add ${this.address}/24 dev eth0 && ip route add default via ${ROUTER_ADDRESS}`,
+    await connectServer(router, machine, number);
+    machine.boot();
+    await retryUntil(`${name} boots`, BOOT_MS, () =>
+      this.runOrThrow(
+        "[ -e /run/boot.sh ] && systemctl is-active ssh systemd-logind systemd-user-sessions | grep -cx active | grep 3",
+      ),
     );
-    const env = { NAME: name, BASE: base, FOLDER: this.#folder, GROUP: this.#group };
-    await machine.runOrThrow(`sh ${SCRIPTS}/boot.sh`, { env });
+  }
+
+  /** Shuts the server down in an orderly way, and boots it. */
+  async reboot(): Promise<void> {
+    const machine = this.#running();
+    await this.run("systemctl poweroff"); // The shutdown may kill this command.
+    await retryUntil(`${this.name} shuts down`, SHUTDOWN_MS, async () =>
+      assert.ok(!machine.isRunning),
+    );
+    await this.switchOff();
+    await this.switchOn();
   }
 
   /** Cuts the power: the server stops answering, and all its processes end at once. */
@@ -132,10 +160,8 @@ export class TestServer {
       writeFileSync(file, text, { mode });
     };
     const read = (path: string): string => readFileSync(path, "utf8");
-    const systemctl = read(`${SCRIPTS}/systemctl.sh`);
-    for (const program of ["systemctl", "journalctl"])
-      write(`usr/bin/${program}`, systemctl, 0o755);
-    write("etc/ssh/test_config", SSHD_CONFIG);
+    write("etc/hostname", `${name}\n`);
+    write("etc/ssh/sshd_config", SSHD_CONFIG);
     write("etc/ssh/test_key", read(`${siteFolder}/host-key`), 0o600);
     write("etc/ssh/test_users", read(`${siteFolder}/user-key.pub`));
     write("etc/hosts", `127.0.0.1 localhost ${name}\n`);
