@@ -196,5 +196,12 @@ export {
   SERVICE_IN_USE,
   USE_REPORT_MS,
 } from "./scale-to-zero.js";
+export {
+  NODE_TUNNEL,
+  VXLAN_PORT,
+  WIREGUARD_DEVICE_PREFIX,
+  WIREGUARD_KEY,
+  WIREGUARD_PORT,
+} from "./pod-tunnels.js";
 export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.js";
 export { ALL_PORTS, allPortsError, NAMES_SERVICE } from "./stable-address.js";

@@ -53,6 +53,7 @@ interface Flags extends RuntimeFlags {
   readonly port: number;
   readonly podCidr: string;
   readonly network: "host" | "pods";
+  readonly encrypt?: boolean;
   readonly cniConfDir: string;
   readonly cniBinDir: readonly string[];
   readonly clusterDns?: readonly string[];
@@ -132,6 +133,10 @@ function declareFlags(io: Io): Program {
       )
         .choices(["host", "pods"])
         .default("host"),
+    )
+    .option(
+      "--encrypt",
+      "encrypt the traffic of pods between machines with WireGuard; needs --network pods",
     )
     .option(
       "--cni-conf-dir <folder>",
@@ -219,6 +224,10 @@ async function start(
   { flagTexts, ...surroundings }: DaemonDependencies & { readonly flagTexts: FlagTexts },
   io: Io,
 ): Promise<RunningDaemon> {
+  if (flags.encrypt && flags.network !== "pods")
+    throw new Error(
+      `Cannot use --encrypt with --network ${flags.network}: expected --network pods`,
+    );
   const eviction = evictionOf(flags);
   const imageVerification = checkVerification({
     policy: flags.imagePullCredentialsVerificationPolicy,
@@ -259,7 +268,7 @@ async function start(
       port: flags.port,
       tls: { ca, cert, key },
       ...(hasPodNetworks
-        ? { network: { hasRoutes: !readNetworkList(confDir) } }
+        ? { network: { hasRoutes: !readNetworkList(confDir), encrypt: flags.encrypt } }
         : { podCidr, apiServer: { host: server.hostname, port: Number(server.port || 443) } }),
       clusterDns: flags.clusterDns,
       clusterDomain: flags.clusterDomain,

@@ -32,7 +32,7 @@ export interface NodeAgentOptions extends KeptLogOptions {
   /** Address range for pods. If undefined, the cluster assigns the ranges that `network` needs. */
   readonly podCidr?: string;
   /** Set if pods have their own networks. If undefined, they share the machine's network. */
-  readonly network?: Pick<NodeNetworkOptions, "hasRoutes"> | undefined;
+  readonly network?: Pick<NodeNetworkOptions, "hasRoutes" | "encrypt"> | undefined;
   readonly labels?: Readonly<Record<string, string>>;
   readonly maxPods?: number;
   /** Host and port of the API server for the pods' variables KUBERNETES_SERVICE_HOST and _PORT. */

@@ -35,7 +35,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   tar: "has tar",
 };
 
-const COMMON = `export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
+export const COMMON: string = `export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 umask 022
 has() { command -v "$1" >/dev/null; }
 data=$(sed -n 's/^X-Sagong-Data=//p' ${UNIT} 2>/dev/null) || true

@@ -31,6 +31,8 @@ export interface NodeNetworkOptions {
   readonly dataDir: string;
   /** False if the CNI plug-ins connect nodes themselves. */
   readonly hasRoutes: boolean;
+  /** Whether to use WireGuard with all nodes that have a key. */
+  readonly encrypt?: boolean | undefined;
 }
 
 export interface NodeNetworkDependencies {
