@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
-import { readServerList, SERVER_LIST } from "@sagong/apps/deploy";
+import { readServerList, serverListPath } from "@sagong/apps/deploy";
 import { writeProjectKubeconfig } from "@sagong/apps/dev";
 import { projectFile } from "@sagong/apps/project";
 import { renewKubeconfig } from "@sagong/client/pki";
@@ -30,7 +30,7 @@ it("sagong dev uses the folder's cluster when another context is current", () =>
 });
 
 it("sagong deploy does not treat an unreadable list of servers as empty", () => {
-  const path = `${folder}/${SERVER_LIST}`;
+  const path = `${folder}/${serverListPath({})}`;
   mkdirSync(dirname(path));
   symlinkSync(path, path); // Unlike missing permissions, a loop also stops root.
   expect(() => readServerList(folder)).toThrow(`cannot read ${path}`);

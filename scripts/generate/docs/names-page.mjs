@@ -50,6 +50,7 @@ machine certificates | Node | Sagong | the machine's id; the serial numbers of i
 restart restarting restarted restart-failed | Node | Sagong | request and progress of a machine's restart
 leave left | Node | Sagong | request and end of a machine's removal
 objects | extension of a kubeconfig | Sagong | address of the gRPC object service
+ssh | extension of a kubeconfig | Sagong | servers through which commands reach a closed API
 controller | label | operator | the controller that owns the object
 touched | any object | operator tests | simulates another program's change
 agent sandbox container | runtime's record | node | the owning agent, and its configuration

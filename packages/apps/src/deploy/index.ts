@@ -27,4 +27,5 @@ export {
 export { currentRelease, isUnfinished, type Release } from "./release/release.js";
 export { listReleases } from "./release/release-store.js";
 export { rollBack } from "./release/roll-back.js";
-export { readServerList, SERVER_LIST } from "./servers/server-list.js";
+export { serveTunnel } from "./servers/serve-tunnel.js";
+export { readServerList, serverListPath } from "./servers/server-list.js";

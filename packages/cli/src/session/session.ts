@@ -13,7 +13,12 @@ import {
   printError,
 } from "@sagong/base/terminal";
 import { openPastSession, startDeadline, UnknownTypeError } from "@sagong/client/objects";
-import { ConnectionError, findKubeconfig, RestConnection } from "@sagong/client/rest";
+import {
+  ConnectionError,
+  findKubeconfig,
+  type Kubeconfig,
+  RestConnection,
+} from "@sagong/client/rest";
 import {
   CommandErrors,
   type ConnectionFlags,
@@ -143,6 +148,27 @@ async function connectAndRun<F>(
 ): Promise<number> {
   const { kubeconfig, context } = flags;
   const config = withImpersonation(findKubeconfig({ kubeconfig, context, env: io.env }), flags);
+  if (!config.sshServers) return runInSession(command, words, { config, flags, io });
+  const { openApiTunnel } = await import("@sagong/apps/servers"); // Most clusters need no ssh.
+  const { ssh, access } = await openApiTunnel(config, io);
+  try {
+    const signal = AbortSignal.any([io.signal, ssh.lost]);
+    return await runInSession(command, words, { config: access, flags, io: { ...io, signal } });
+  } finally {
+    await ssh.close();
+    ssh.lost.throwIfAborted(); // A cut is the cause of the command's error, or of its early end.
+  }
+}
+
+async function runInSession<F>(
+  command: ObjectCommand<F>,
+  words: readonly string[],
+  {
+    config,
+    flags,
+    io,
+  }: { readonly config: Kubeconfig; readonly flags: F & ConnectionFlags; readonly io: Io },
+): Promise<number> {
   const limit = startDeadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
   const connection = new RestConnection(config);
   try {

@@ -26,7 +26,12 @@ export {
   type TokenClaims,
 } from "./json-web-token.js";
 export { isMatchingPair, type KeyPair, readPair } from "./key-pair-files.js";
-export { KUBECONFIG_CONTEXT, renewKubeconfig, writeKubeconfig } from "./kubeconfig-file.js";
+export {
+  KUBECONFIG_CONTEXT,
+  type KubeconfigFile,
+  renewKubeconfig,
+  writeKubeconfig,
+} from "./kubeconfig-file.js";
 export { listCertificates, type ListedCertificate } from "./list-certificates.js";
 export { openServiceAccountKey } from "./open-sa-key.js";
 export {

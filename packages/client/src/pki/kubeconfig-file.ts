@@ -7,20 +7,22 @@ import { replaceFile } from "@sagong/base/real";
 import { errorText } from "@sagong/base";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { type Document, isMap, isSeq, stringify, type YAMLMap } from "yaml";
-import { OBJECTS_EXTENSION } from "../rest/kubeconfig.js";
+import { OBJECTS_EXTENSION, SSH_EXTENSION } from "../rest/kubeconfig.js";
 import type { KeyPair } from "./pki.js";
 
 export interface KubeconfigFile {
   readonly server: string;
   /** URL of the gRPC object service, for Sagong's components. */
   readonly objectServer?: string;
+  /** Destinations of ssh, if the server's port is closed. */
+  readonly sshServers?: readonly string[] | undefined;
   readonly ca: string;
   /** Name in the server's certificate, if the certificate lacks the host of `server`. */
   readonly tlsServerName?: string;
   readonly user: string;
   readonly pair: KeyPair;
   /** Namespace of the context. */
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
 }
 
 /** Name of the cluster and the context in a kubeconfig. */
@@ -121,9 +123,12 @@ function entriesIn(document: Document, list: string): readonly YAMLMap[] {
 }
 
 function entriesOf(file: KubeconfigFile) {
-  const { server, objectServer, ca, tlsServerName, user, pair, namespace } = file;
+  const { server, objectServer, sshServers, ca, tlsServerName, user, pair, namespace } = file;
   const base64 = (text: string): string => Buffer.from(text).toString("base64");
-  const extension = { name: OBJECTS_EXTENSION, extension: { server: objectServer } };
+  const extensions = [
+    ...(objectServer ? [{ name: OBJECTS_EXTENSION, extension: { server: objectServer } }] : []),
+    ...(sshServers ? [{ name: SSH_EXTENSION, extension: { servers: sshServers } }] : []),
+  ];
   return {
     clusters: {
       name: KUBECONFIG_CONTEXT,
@@ -131,7 +136,7 @@ function entriesOf(file: KubeconfigFile) {
         server,
         "certificate-authority-data": base64(ca),
         ...(tlsServerName === undefined ? {} : { "tls-server-name": tlsServerName }),
-        ...(objectServer === undefined ? {} : { extensions: [extension] }),
+        ...(extensions.length === 0 ? {} : { extensions }),
       },
     },
     users: {

@@ -12,6 +12,8 @@ import { errorText, isRecord } from "@sagong/base";
  * Other clients ignore and keep unknown extensions, as client-go does.
  */
 export const OBJECTS_EXTENSION = "sagong.dev/objects";
+/** Name of the extension that lists the ssh destinations through which commands reach the server. */
+export const SSH_EXTENSION = "sagong.dev/ssh";
 
 export interface Kubeconfig {
   /** Path of the file that names the server. */
@@ -19,6 +21,8 @@ export interface Kubeconfig {
   readonly server: string;
   /** URL of the gRPC object service. Undefined if the file does not name one, for example for other API servers. */
   readonly objectServer: string | undefined;
+  /** Destinations of ssh, if the server's port is closed. They are not validated yet. */
+  readonly sshServers?: readonly string[] | undefined;
   readonly namespace: string;
   readonly caData: string | undefined;
   readonly skipTlsVerify: boolean;
@@ -88,7 +92,10 @@ export function loadMergedKubeconfig(
     path: clusterSource.path,
     server: server.replace(/\/+$/, ""),
     // The object service identifies clients only by their certificates.
-    objectServer: impersonated ? undefined : objectServerOf(cluster),
+    objectServer: impersonated
+      ? undefined
+      : nonEmptyString(extensionOf(cluster, OBJECTS_EXTENSION)?.["server"]),
+    sshServers: sshServersOf(clusterSource, cluster),
     namespace: nameIn(context, "namespace") || "default",
     caData: dataOf(clusterSource, cluster, "certificate-authority"),
     skipTlsVerify: cluster["insecure-skip-tls-verify"] === true,
@@ -171,13 +178,22 @@ function impersonatedUserOf(source: KubeconfigSource, user: Fields): User | unde
   };
 }
 
-function objectServerOf(cluster: Fields): string | undefined {
+function sshServersOf(source: KubeconfigSource, cluster: Fields): readonly string[] | undefined {
+  const servers = extensionOf(cluster, SSH_EXTENSION)?.["servers"];
+  if (servers === undefined || (isStringArray(servers) && servers.length > 0)) return servers;
+  throw kubeconfigError(
+    source,
+    `${SSH_EXTENSION}: servers is ${JSON.stringify(servers)}, expected a list such as [root@a]`,
+  );
+}
+
+function extensionOf(cluster: Fields, name: string): Fields | undefined {
   const entries = cluster["extensions"];
   const found: unknown = (Array.isArray(entries) ? entries : []).find(
-    (entry: unknown) => isRecord(entry) && entry["name"] === OBJECTS_EXTENSION,
+    (entry: unknown) => isRecord(entry) && entry["name"] === name,
   );
   const extension = isRecord(found) ? found["extension"] : undefined;
-  return isRecord(extension) ? nonEmptyString(extension["server"]) : undefined;
+  return isRecord(extension) ? extension : undefined;
 }
 
 /** The value of `field-data` (base64), or the content of the file that `field` names. */

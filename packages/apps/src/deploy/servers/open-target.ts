@@ -20,9 +20,10 @@ import {
 } from "@sagong/client/session";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
+import { type ApiTunnel, openApiTunnel } from "./open-api-tunnel.js";
 import { prepareFailover } from "./prepare-failover.js";
 import { listWarnings, rememberCluster } from "./remember-cluster.js";
-import { readServerList, SERVER_LIST, type ServerList } from "./server-list.js";
+import { readServerList, type ServerList, serverListPath } from "./server-list.js";
 import { ServerPool } from "./server-pool.js";
 import type { SetUpChoice } from "./set-up-servers.js";
 import { surveyServers } from "./survey-servers.js";
@@ -56,7 +57,13 @@ interface ChosenServers {
 /** Rejects with `CommandError`, or with an error of the API client. */
 export async function openTarget(choice: TargetChoice, io: Io): Promise<Target> {
   const found = findCluster(choice, io);
-  return "named" in found ? openServers(choice, found, io) : connect(found, choice, io);
+  if ("named" in found) return openServers(choice, found, io);
+  if (!found.sshServers) return connect(found, choice, io);
+  const tunnel = await openApiTunnel(found, io);
+  return connectThrough(tunnel, choice, io).catch(async (error: unknown) => {
+    await tunnel.ssh.close();
+    throw error;
+  });
 }
 
 /** Throws if the choice leads to no cluster. Opens no connection. */
@@ -70,10 +77,12 @@ function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubecon
   const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
   if (hasKubeconfig && named.length > 0)
     throw new CommandError("expected either servers, or --kubeconfig and --context");
-  const known = hasKubeconfig ? { servers: [] } : readServerList(choice.folder);
+  const known = hasKubeconfig ? { servers: [] } : chooseServerList(choice);
   if (named.length > 0 || known.servers.length > 0) return { known, named };
-  if (choice.upgradeServers)
-    throw new CommandError("--upgrade-servers: expected servers, found none");
+  if (choice.upgradeServers || choice.secure)
+    throw new CommandError(
+      `${choice.secure ? "--secure" : "--upgrade-servers"}: expected servers, found none`,
+    );
   try {
     return findKubeconfig({ kubeconfig, context, env });
   } catch (error) {
@@ -82,6 +91,13 @@ function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubecon
       `this project has no servers yet. Name one: sagong deploy root@HOST\nAn existing cluster needs a kubeconfig instead. ${error.message}`,
     );
   }
+}
+
+function chooseServerList({ folder, environment, servers, replace }: TargetChoice): ServerList {
+  const own = readServerList(folder, environment);
+  // A replacement belongs to the cluster that the environment uses already.
+  const isOwn = own.servers.length > 0 || (servers.length > 0 && replace === undefined);
+  return isOwn ? own : readServerList(folder);
 }
 
 async function openServers(
@@ -97,7 +113,7 @@ async function openServers(
     if (mayInstall && (survey.added.length > 0 || choice.upgradeServers)) {
       const { setUpServers } = await import("./set-up-servers.js"); // Most commands install nothing.
       survey = await setUpServers(survey, choice, context).catch((error: unknown) => {
-        throw withResumeAdvice(error, folder);
+        throw withResumeAdvice(error, readServerList(folder, known.environment));
       });
     }
     const { cluster, list } = survey;
@@ -108,31 +124,41 @@ async function openServers(
     if (mayInstall) await prepareFailover(cluster, io);
     const say = (warning: string): void => io.err(`Warning: ${warning}\n`);
     for (const warning of listWarnings(cluster, list)) say(warning);
-    const namespace = flags.namespace ?? choice.namespace ?? access.namespace;
+    const isShared = list.environment !== choice.environment;
+    const namespace = isShared
+      ? undefined
+      : (flags.namespace ?? choice.namespace ?? access.namespace);
     const path = await rememberCluster(cluster, list, { folder, namespace, say });
-    const signal = AbortSignal.any([io.signal, ssh.lost]);
-    const target = await connect({ ...access, path }, choice, io, signal);
-    return {
-      session: target.session,
-      servers: nodes.map(({ name }) => name),
-      explain: async (error) => {
-        if (error instanceof ConnectionError) await ssh.waitForCut();
-        return ssh.lost.aborted ? (ssh.lost.reason as unknown) : error;
-      },
-      close: () => target.close().finally(() => ssh.close()),
-    };
+    const target = await connectThrough({ ssh, access: { ...access, path } }, choice, io);
+    return { ...target, servers: nodes.map(({ name }) => name) };
   } catch (error) {
     await pool.close();
     throw error;
   }
 }
 
-function withResumeAdvice(error: unknown, folder: string): unknown {
-  const isUnfinished = readServerList(folder).servers.some(({ name }) => name === undefined);
+function withResumeAdvice(error: unknown, list: ServerList): unknown {
+  const isUnfinished = list.servers.some(({ name }) => name === undefined);
   if (!isUnfinished || !(error instanceof CommandError || error instanceof CommandErrors))
     return error;
-  const advice = `run \`sagong deploy\` to continue, or remove the server from ${SERVER_LIST}`;
+  const advice = `repeat the command to continue, or remove the server from ${serverListPath(list)}`;
   return new CommandErrors([error, new CommandError(`a server is unfinished: ${advice}`)]);
+}
+
+async function connectThrough(
+  { ssh, access }: ApiTunnel,
+  choice: TargetChoice,
+  io: Io,
+): Promise<Target> {
+  const target = await connect(access, choice, io, AbortSignal.any([io.signal, ssh.lost]));
+  return {
+    ...target,
+    explain: async (error) => {
+      if (error instanceof ConnectionError) await ssh.waitForCut();
+      return ssh.lost.aborted ? (ssh.lost.reason as unknown) : error;
+    },
+    close: () => target.close().finally(() => ssh.close()),
+  };
 }
 
 async function connect(

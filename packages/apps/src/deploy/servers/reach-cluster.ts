@@ -10,6 +10,7 @@ import { type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import { CommandError } from "@sagong/client/session";
 import { caCertHash } from "@sagong/orchestrator/joining";
 import { CONTROL_PLANE_LABEL } from "@sagong/orchestrator/parts";
+import { API_PORT } from "./open-api-tunnel.js";
 import type { ClusterNode, ExistingCluster } from "./plan-servers.js";
 import type { ServerFacts } from "./server-facts.js";
 import type { ServerPool } from "./server-pool.js";
@@ -31,7 +32,6 @@ export interface ServerContext {
   readonly io: Io;
 }
 
-export const API_PORT = 6443;
 /** Each API server's certificate has this name. */
 export const API_SERVER_NAME = "kubernetes";
 const ANSWER_MS = 20_000;

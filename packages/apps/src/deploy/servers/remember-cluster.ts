@@ -1,20 +1,23 @@
 /** Saves the access to a project's cluster, and says what its owner should know about the servers. */
 import { join } from "node:path";
 import { hostAndPort, SAGONG_VERSION } from "@sagong/base";
-import { renewKubeconfig } from "@sagong/client/pki";
+import { type KubeconfigFile, renewKubeconfig } from "@sagong/client/pki";
+import type { Kubeconfig } from "@sagong/client/rest";
+import { API_PORT } from "./open-api-tunnel.js";
 import { compareVersions, removalCommand } from "./plan-servers.js";
-import { API_PORT, API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.js";
+import { API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.js";
 import { makeDeployFolder, type ServerList, writeServerList } from "./server-list.js";
 
 interface RememberOptions {
   readonly folder: string;
-  readonly namespace: string;
+  /** Undefined keeps the namespace of the kubeconfig. */
+  readonly namespace: string | undefined;
   readonly say: (sentence: string) => void;
 }
 
 /** Resolves with the path of the kubeconfig. Each call renews its certificate. */
 export async function rememberCluster(
-  { destination, nodes, caHash, access, address, ssh }: ReachedCluster,
+  { destination, nodes, caHash, access, address, ssh, facts }: ReachedCluster,
   list: ServerList,
   { folder, namespace, say }: RememberOptions,
 ): Promise<string> {
@@ -23,21 +26,21 @@ export async function rememberCluster(
     .toSorted(
       (a, b) => Number(b.destination === destination) - Number(a.destination === destination),
     );
-  await writeServerList(folder, { caHash, servers });
-  const path = join(makeDeployFolder(folder), "kubeconfig");
+  await writeServerList(folder, { ...list, caHash, servers });
+  const path = join(makeDeployFolder(folder, list.environment), "kubeconfig");
   // The address in the cluster may belong to a network that this computer does not reach.
   const host = (await ssh.resolveHost()) ?? address;
-  const { caData: ca = "", certData: cert = "", keyData: key = "" } = access;
-  const file = {
-    server: `https://${hostAndPort(host, API_PORT)}`,
-    tlsServerName: API_SERVER_NAME,
-    ca,
-    user: "kubernetes-admin",
-    pair: { cert, key },
-    namespace,
-  };
-  renewKubeconfig(path, file, { say });
+  const server = `https://${hostAndPort(host, API_PORT)}`;
+  const sshServers = facts.serviceFlags?.includes("--firewall")
+    ? servers.filter(({ name }) => name !== undefined).map((one) => one.destination)
+    : undefined;
+  renewKubeconfig(path, { ...adminKubeconfig(access), server, sshServers, namespace }, { say });
   return path;
+}
+
+export function adminKubeconfig(access: Kubeconfig): Omit<KubeconfigFile, "server"> {
+  const { caData: ca = "", certData: cert = "", keyData: key = "" } = access;
+  return { tlsServerName: API_SERVER_NAME, ca, user: "kubernetes-admin", pair: { cert, key } };
 }
 
 export function listWarnings(

@@ -1,6 +1,7 @@
 /**
  * The folder `.sagong-deploy` of a project: the list of its servers, and a kubeconfig. The servers
- * have all state, so naming one of them again replaces a lost folder.
+ * have all state, so naming one of them again replaces a lost folder. An environment with servers of
+ * its own has both files in a subfolder.
  */
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,21 +17,33 @@ export interface ListedServer extends NamedServer {
 }
 
 export interface ServerList {
+  /** The environment that owns these servers. Undefined for those of the project. */
+  readonly environment?: string | undefined;
   /** Identifies the cluster by the key of its authority. Undefined until the first server runs. */
   readonly caHash?: string | undefined;
   /** The server that answered last comes first. */
   readonly servers: readonly ListedServer[];
 }
 
-export const SERVER_LIST: string = `${DEPLOY_FOLDER}/servers.json`;
+/** An environment's folder lies beside the project's kubeconfig. */
+const ENVIRONMENT_NAME = /^(?!kubeconfig$)[a-z\d][a-z\d-]*$/;
 
-/** Returns an empty list if the project has none. Throws `CommandError`. */
-export function readServerList(project: string): ServerList {
-  const path = join(project, SERVER_LIST);
+/** The path below the project's folder. */
+export function serverListPath({ environment = "" }: Pick<ServerList, "environment">): string {
+  return join(DEPLOY_FOLDER, environment, "servers.json");
+}
+
+/** Returns an empty list if the project or the environment has none. Throws `CommandError`. */
+export function readServerList(project: string, environment?: string): ServerList {
+  if (environment !== undefined && !ENVIRONMENT_NAME.test(environment))
+    throw new CommandError(
+      `--environment is ${JSON.stringify(environment)}, expected lower-case letters, digits and dashes, and not "kubeconfig"`,
+    );
+  const path = join(project, serverListPath({ environment }));
   try {
-    return parseServerList(JSON.parse(readFileSync(path, "utf8")));
+    return { environment, ...parseServerList(JSON.parse(readFileSync(path, "utf8"))) };
   } catch (error) {
-    if (hasCode(error, "ENOENT")) return { servers: [] };
+    if (hasCode(error, "ENOENT")) return { environment, servers: [] };
     throw new CommandError(
       `cannot read ${path}: ${errorText(error)}; correct it, or delete it and name the servers again`,
     );
@@ -38,20 +51,21 @@ export function readServerList(project: string): ServerList {
 }
 
 export async function writeServerList(project: string, list: ServerList): Promise<void> {
-  const text = `${JSON.stringify({ format: 1, ...list }, undefined, 2)}\n`;
-  const path = join(project, SERVER_LIST);
+  const { caHash, servers, environment } = list;
+  const text = `${JSON.stringify({ format: 1, caHash, servers }, undefined, 2)}\n`;
+  const path = join(project, serverListPath(list));
   if (existsSync(path) && readFileSync(path, "utf8") === text) return;
-  makeDeployFolder(project);
+  makeDeployFolder(project, environment);
   await replaceFileDurably(path, (file) => file.writeFile(text));
 }
 
 /** Returns the folder's path. Only its owner can read it, and git ignores it. */
-export function makeDeployFolder(project: string): string {
+export function makeDeployFolder(project: string, environment: string = ""): string {
   const folder = join(project, DEPLOY_FOLDER);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  mkdirSync(join(folder, environment), { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   writeFileSync(join(folder, ".gitignore"), "*\n");
-  return folder;
+  return join(folder, environment);
 }
 
 /** Adds or updates a server. Another destination of the same node leaves the list. */

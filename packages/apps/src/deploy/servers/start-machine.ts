@@ -6,13 +6,9 @@ import { realClock } from "@sagong/base/real";
 import { BOOTSTRAP_NAMESPACE, bootstrapSecretName } from "@sagong/client/pki";
 import { CommandError } from "@sagong/client/session";
 import { newBootstrapToken, tokenSecret } from "@sagong/orchestrator/joining";
+import { API_PORT } from "./open-api-tunnel.js";
 import type { PlannedServer } from "./plan-servers.js";
-import {
-  API_PORT,
-  type ReachedCluster,
-  type ServerContext,
-  withAdminCalls,
-} from "./reach-cluster.js";
+import { type ReachedCluster, type ServerContext, withAdminCalls } from "./reach-cluster.js";
 import {
   connectScript,
   startServiceScript,

@@ -16,7 +16,7 @@ import {
   type ReachedCluster,
   type ServerContext,
 } from "./reach-cluster.js";
-import { type ListedServer, SERVER_LIST, type ServerList, withServer } from "./server-list.js";
+import { type ListedServer, type ServerList, serverListPath, withServer } from "./server-list.js";
 import { SshError } from "./ssh-connection.js";
 import { waitForMachine } from "./start-machine.js";
 
@@ -120,9 +120,9 @@ function without(
   return servers.filter(({ destination }) => !destinationsOf(others).includes(destination));
 }
 
-function noAnswerError(problems: readonly string[], { caHash }: ServerList): CommandError {
-  if (caHash === undefined) return new CommandError(problems.join("\n"));
-  const advice = `If all servers are lost for good, delete ${SERVER_LIST}, and name new ones.`;
+function noAnswerError(problems: readonly string[], known: ServerList): CommandError {
+  if (known.caHash === undefined) return new CommandError(problems.join("\n"));
+  const advice = `If all servers are lost for good, delete ${serverListPath(known)}, and name new ones.`;
   return new CommandError(["no server of the cluster answers:", ...problems, advice].join("\n"));
 }
 
