@@ -42,7 +42,10 @@ export async function buildBareDebian(version: DebianVersion): Promise<string> {
   mkdirSync(CACHE, { recursive: true });
   const folder = mkdtempSync(`${CACHE}/building-`);
   // Debian's own images have a merged /usr since version 10, but mmdebstrap only since 12.
-  const merge = version === 11 ? "--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr" : "";
+  const merge =
+    version === 11
+      ? `--setup-hook='cd "$1"; for d in bin lib lib64 sbin; do mkdir -p usr/$d; ln -s usr/$d; done'`
+      : "";
   const build = `chmod 755 . && mmdebstrap --quiet --variant=apt ${merge} --include=dbus,libpam-systemd,mount,openssh-server,sudo,systemd-sysv \\
       --customize-hook='chroot "$1" sh -ec "$CUSTOMIZE"' ${SUITES[version]} root &&
     mv root/etc/apt/offline.list root/etc/apt/sources.list ${version === 11 ? `&& ${LEND_WIREGUARD}` : ""}`;
