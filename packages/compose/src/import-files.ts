@@ -9,6 +9,7 @@ import { folderProjectName } from "./compose/project-name.js";
 import { readMarathon } from "./marathon/read-marathon.js";
 import { dropInvalidSettings } from "./manifests/fit-workload.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
+import { notifySecretOf } from "./production/notify-secret.js";
 import { productionWorkloads } from "./production/production-workloads.js";
 import { withSecretCommands } from "./production/secret-commands.js";
 import { ImportError } from "./source/import-error.js";
@@ -91,11 +92,12 @@ export function importFiles(choice: ImportOptions): ImportResult {
         )
       : withAddresses(read);
   const workloads = complete.map((workload) => dropInvalidSettings(workload, remarks));
+  const webhook = production && loaded && notifySecretOf(loaded, remarks);
   return {
     project,
     model: loaded,
     workloads,
-    files: writeManifests(workloads, remarks),
+    files: writeManifests(workloads, remarks, webhook ? [webhook] : []),
     remarks: remarks.all,
   };
 }

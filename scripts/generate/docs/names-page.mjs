@@ -38,6 +38,7 @@ image revision updated-files | pod | dev, deploy | the built image; a digest of 
 build-inputs | image | dev, deploy | detects whether a build is current
 release released-by | label | deploy | the number of a release's Secret; the project of an object
 template-digest | pod | deploy | tells new pods from old ones
+notified notify-test | Secret | Sagong, deploy | the deliveries to a webhook; a request for a test message
 kept-images | Namespace | deploy | images that nodes must keep
 configuration | workload, pod | Sagong | digest of the ConfigMaps and Secrets in use
 on-demand | Service | Sagong | the autoscaler that scales its pods to zero

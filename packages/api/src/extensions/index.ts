@@ -149,6 +149,16 @@ export {
   asksForAcme,
   TLS_ACME,
 } from "./deploy/acme-requests.js";
+export {
+  type Deliveries,
+  deliveriesOf,
+  type Delivery,
+  isNotifySecret,
+  NOTIFIED,
+  NOTIFY_ROLE,
+  NOTIFY_SECRET,
+  NOTIFY_TEST,
+} from "./deploy/notifications.js";
 export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./deploy/full-disk-annotation.js";
 export {
   HEARTBEAT_TIMEOUT,

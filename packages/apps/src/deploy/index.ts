@@ -16,6 +16,7 @@ export {
 } from "./backups/restore-volumes.js";
 export { hasImage } from "./images/has-image.js";
 export { sendImages } from "./images/send-images.js";
+export { testWebhook } from "./release/check-webhook.js";
 export { DeployLease } from "./release/deploy-lease.js";
 export { type DeployFlags, deployProject } from "./release/deploy-project.js";
 export {

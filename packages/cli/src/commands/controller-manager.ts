@@ -12,6 +12,7 @@ import {
   NodeRanges,
   startControllerManager,
 } from "@sagong/controllers";
+import { startNotifications } from "@sagong/insight/notify";
 import type { Command as Program } from "commander";
 import {
   parseDecimal,
@@ -57,7 +58,7 @@ export const controllerManagerCommand: Command = (args, io) =>
       start: (flags, { config, currentCertificate, ...dependencies }) => {
         const caOfServer = (): string | undefined => currentCertificate?.().ca ?? config.caData;
         const openNodeClient = currentCertificate && nodeClientOf(currentCertificate);
-        return startControllerManager(
+        const manager = startControllerManager(
           {
             ...optionsOf(flags, caOfServer),
             openNodeClient,
@@ -65,6 +66,16 @@ export const controllerManagerCommand: Command = (args, io) =>
           },
           dependencies,
         );
+        const notifications = startNotifications(flags.identity, {
+          ...dependencies,
+          config,
+          currentCertificate,
+        });
+        return {
+          close: async () => {
+            await Promise.all([notifications.close(), manager.close()]);
+          },
+        };
       },
     },
     args,

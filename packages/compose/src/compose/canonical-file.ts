@@ -44,6 +44,7 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
   const parts = PARTS.map((part) => [part, section(part, (entry) => withPaths(entry, place))]);
   const include = fields.list("include").map((one) => (isSourceMap(one) ? one : { path: one }));
   const backup = fields.tree("x-backup");
+  const notify = fields.tree("x-notify");
   // Only the names of other extensions matter.
   const extensions = fields.keys.filter((key) => key.startsWith("x-")).map((key) => [key, ""]);
   fields.text("name");
@@ -54,6 +55,7 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
     ...Object.fromEntries(parts),
     ...(hasNoVolumes ? { volumes: usedVolumes(services) } : {}),
     ...(backup === undefined ? {} : { "x-backup": backup }),
+    ...(notify === undefined ? {} : { "x-notify": notify }),
     extensions: Object.fromEntries(extensions),
     include,
   };

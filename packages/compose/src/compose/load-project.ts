@@ -38,6 +38,8 @@ export interface ComposeProject {
   readonly secrets: SourceMap;
   /** Has the top-level keys that begin with `x-`, without their values. */
   readonly extensions: SourceMap;
+  /** The top-level `x-notify`. */
+  readonly notify?: SourceMap[string] | undefined;
   /** The top-level `x-backup`. */
   readonly backup?: SourceMap[string] | undefined;
 }
@@ -72,6 +74,7 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
     configs: asMap(tree["configs"]),
     secrets: asMap(tree["secrets"]),
     extensions: asMap(tree["extensions"]),
+    notify: tree["x-notify"],
     backup: tree["x-backup"],
   };
   checkConsistency(project, remarks);

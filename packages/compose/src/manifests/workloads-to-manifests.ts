@@ -24,9 +24,11 @@ export interface ManifestFile {
 
 type Claim = Extract<Storage, { readonly kind: "claim" }>;
 
+/** `projectData` belongs to no workload. */
 export function writeManifests(
   workloads: readonly Workload[],
   remarks: Remarks,
+  projectData: readonly DataSet[] = [],
 ): readonly ManifestFile[] {
   const users = usersOf(workloads);
   const secretNames = new ObjectNames();
@@ -34,7 +36,9 @@ export function writeManifests(
     if (isSecret) secretNames.take(name, `set ${name}`);
   }
   const isShared = (storage: string): boolean => (users.get(storage)?.size ?? 0) > 1;
-  const shared = new Map<string, KubeObject>();
+  const shared = new Map<string, KubeObject>(
+    projectData.map((set) => [dataId(set), dataObject(set)]),
+  );
   const files = workloads.map((workload): ManifestFile => {
     const own = new Map<string, KubeObject>();
     const keep = (id: string, object: KubeObject): void =>

@@ -4,6 +4,7 @@
  * volumes and enforce network policies. Pure.
  */
 import { CONTROLLER_ACCOUNTS } from "@sagong/api/access";
+import { NOTIFY_ROLE } from "@sagong/api/extensions";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
 import type { NamespaceRole } from "./namespace-roles.js";
 import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.js";
@@ -69,6 +70,11 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
   "sagong:node-drivers": {
     to: [userSubject("system:kube-controller-manager")],
     rules: [resourceRule("create", "nodes/csi")],
+  },
+  // Notifications need the free space of each node's disk.
+  [NOTIFY_ROLE]: {
+    to: [userSubject("system:kube-controller-manager")],
+    rules: [resourceRule("get", "nodes/proxy")],
   },
   // The controller writes the secrets of certificates in all namespaces.
   "sagong:acme": {

@@ -1,0 +1,28 @@
+/** Hides the values of Secrets in a text that quotes logs. Pure. */
+import { RELEASE } from "@sagong/api/extensions";
+import type { Secret } from "@sagong/api/gen/core-v1";
+
+/** Shorter values, such as `1` and `on`, occur in every text. */
+const VALUE_LENGTH_MIN = 4;
+/** A log may have only a part of a value: a long word, the end of `--key=…`, or a URL's password. */
+const PARTS = [/[^\r\n]+/g, /[^\s:@/=&?,;"'\\]{8,}/g, /(?<==)[^\s&;"']+/g, /(?<=:)[^\s:@]+(?=@)/g];
+/** A quoted line may be cut in the middle of a value, so its beginning is enough. */
+const PREFIX_LENGTH = 12;
+
+export function maskSecrets(text: string, secrets: readonly Secret[]): string {
+  const parts = secrets
+    .filter(({ type }) => type !== RELEASE)
+    .flatMap(({ data = {} }) => Object.values(data))
+    .map((value) => Buffer.from(value, "base64").toString())
+    .flatMap((value) => PARTS.flatMap((form) => value.match(form) ?? []))
+    .map((part) => part.trim())
+    .filter((part) => part.length >= VALUE_LENGTH_MIN);
+  // All parts are searched in the original, because they may overlap.
+  const masked = text.split("");
+  for (const part of new Set(parts)) {
+    const prefix = part.slice(0, PREFIX_LENGTH);
+    for (let at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at + 1))
+      for (let i = 0; i < part.length && text[at + i] === part[i]; i++) masked[at + i] = "\0";
+  }
+  return masked.join("").replaceAll(/\0+/g, "***");
+}

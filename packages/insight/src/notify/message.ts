@@ -1,0 +1,52 @@
+/** Writes one JSON object that Slack, Mattermost and Discord all understand. Pure. */
+import type { Secret } from "@sagong/api/gen/core-v1";
+import { escapeText } from "@sagong/base";
+import { explanationText } from "../text/explanation-text.js";
+import { maskSecrets } from "./mask-secrets.js";
+import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
+
+const TITLES: Readonly<Record<Problem["kind"], string>> = {
+  "release-failed": "a release has failed",
+  "backup-overdue": "a backup has failed or is overdue",
+  "certificate-expiring": "a certificate is expiring",
+  "server-lost": "a server is lost",
+  "disk-filling": "a disk is filling",
+  test: "this is a test",
+};
+/** Discord refuses more than 2,000 characters. The title needs the rest. */
+const CAUSE_LENGTH_MAX = 1_800;
+/** Limits the work of masking. */
+const MASKED_LENGTH_MAX = 16_000;
+const FENCE = "```";
+
+export function messageOf(
+  { kind, name, answer }: ExplainedProblem,
+  namespace: string,
+  secrets: readonly Secret[],
+): string {
+  const explanation = explanationText(answer, { nodes: false }).slice(0, MASKED_LENGTH_MAX);
+  const cause = withoutMarkup(escapeText(maskSecrets(explanation, secrets))).trimEnd();
+  const text = [`${namespace}: ${TITLES[kind]}`, FENCE, shorten(cause), FENCE].join("\n");
+  // Slack and Mattermost read `text`. Discord reads the last two fields.
+  return JSON.stringify({
+    kind,
+    namespace,
+    name,
+    text,
+    content: text,
+    allowed_mentions: { parse: [] },
+  });
+}
+
+/** Slack reads `<!channel>` even in a code block, where the others would show `&lt;` undecoded. */
+function withoutMarkup(text: string): string {
+  return text
+    .replaceAll("`", "'")
+    .replaceAll("<", "‹")
+    .replaceAll(/(?<![a-z\d])@/gi, "@\u200b");
+}
+
+function shorten(text: string): string {
+  if (text.length <= CAUSE_LENGTH_MAX) return text;
+  return `${text.slice(0, CAUSE_LENGTH_MAX).replace(/\p{Surrogate}$/u, "")}…`;
+}

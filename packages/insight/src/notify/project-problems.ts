@@ -1,0 +1,113 @@
+/** Finds the failed releases, missing backups and expiring certificates of one namespace. Pure. */
+import { GATEWAYS, INGRESSES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
+import {
+  acmeRequestsOfGateway,
+  acmeRequestsOfIngress,
+  BACKUP_GRACE_MS,
+  backupStateOf,
+  NOTIFY_TEST,
+  RELEASE,
+  releaseSummaryOf,
+} from "@sagong/api/extensions";
+import type { Secret } from "@sagong/api/gen/core-v1";
+import { healthyAnswer, nameOf, problemAnswer } from "../why/answer.js";
+import type { Facts } from "../why/facts.js";
+import { explainAcme } from "../why/network/explain-acme.js";
+import { certificateState } from "../why/network/explain-certificate.js";
+import { withBackupState } from "../why/storage/explain-backups.js";
+import type { Problem } from "./plan-deliveries.js";
+
+export interface Project {
+  readonly namespace: string;
+  readonly webhook: Secret;
+  readonly secrets: readonly Stored<Secret>[];
+}
+
+const EXPIRING_MS = 14 * 24 * 3_600_000;
+/** Limit for short-lived certificates. Their renewal begins earlier. */
+const EXPIRING_SHARE = 1 / 4;
+
+export function findProjectProblems(facts: Facts, project: Project): readonly Problem[] {
+  const name = project.webhook.metadata.annotations?.[NOTIFY_TEST];
+  const answer = healthyAnswer("this webhook", "gets the project's notifications");
+  return [
+    ...(name === undefined ? [] : [{ kind: "test", name, answer } as const]),
+    ...findFailedReleases(project),
+    ...findMissingBackups(facts, project),
+    ...project.secrets.flatMap((secret) => findExpiry(facts, secret) ?? []),
+  ];
+}
+
+/** Begins with the release that has added the webhook. */
+function findFailedReleases({ webhook, secrets }: Project): readonly Problem[] {
+  const records = secrets.filter(({ type }) => type === RELEASE);
+  const addedAt = webhook.metadata.creationTimestamp ?? "";
+  const earlier = records.filter(({ metadata }) => (metadata.creationTimestamp ?? "") <= addedAt);
+  const first = Math.max(0, ...earlier.map((record) => releaseSummaryOf(record)?.number ?? 0));
+  return records.flatMap((record): readonly Problem[] => {
+    const release = releaseSummaryOf(record);
+    if (!release?.failure || release.number < first) return [];
+    const { number, author, failure } = release;
+    const more = { evidence: failure.details };
+    const answer = problemAnswer(
+      `release ${number} by ${author}`,
+      `failed: ${failure.reason}`,
+      more,
+    );
+    return [{ kind: "release-failed", name: String(number), answer }];
+  });
+}
+
+function findMissingBackups(facts: Facts, { namespace }: Project): readonly Problem[] {
+  return (facts.list(PERSISTENT_VOLUME_CLAIMS, namespace) ?? []).flatMap((claim) => {
+    const { reason, dueAtMs = facts.nowMs } = backupStateOf(claim) ?? {};
+    if (reason !== "BackupFailed" && facts.nowMs - dueAtMs <= BACKUP_GRACE_MS) return [];
+    // The answer is well while no pod asks for backups, as during a restart.
+    const answer = withBackupState(facts, claim, "");
+    return {
+      kind: "backup-overdue",
+      name: claim.metadata.name,
+      answer: answer.isWell ? undefined : answer,
+    };
+  });
+}
+
+function findExpiry(facts: Facts, secret: Stored<Secret>): Problem | undefined {
+  const { name, namespace } = secret.metadata;
+  const chain = secret.data?.["tls.crt"];
+  const found = chain && facts.inspectCertificate?.(chain, "");
+  if (!found) return undefined;
+  const limitMs = Math.min(EXPIRING_MS, (found.notAfterMs - found.notBeforeMs) * EXPIRING_SHARE);
+  if (found.notAfterMs - facts.nowMs > limitMs) return undefined;
+  const users = [
+    ...(facts.list(INGRESSES, namespace) ?? [])
+      .filter(({ spec }) => spec?.tls?.some(({ secretName }) => secretName === name))
+      .map((object) => ({
+        object,
+        about: nameOf("ingress", object),
+        requests: acmeRequestsOfIngress(object),
+      })),
+    ...(facts.list(GATEWAYS, namespace) ?? [])
+      .filter(({ spec }) =>
+        spec.listeners.some(({ tls }) => tls?.certificateRefs?.some((one) => one.name === name)),
+      )
+      .map((object) => ({
+        object,
+        about: nameOf("gateway", object),
+        requests: acmeRequestsOfGateway(object),
+      })),
+  ];
+  const state = certificateState(facts, secret, []);
+  if (!state || users.length === 0) return undefined;
+  const causes = users
+    .flatMap((user) =>
+      explainAcme(
+        facts,
+        user,
+        user.requests.filter(({ secretName }) => secretName === name),
+      ),
+    )
+    .filter(({ isWell }) => !isWell);
+  const answer = problemAnswer(nameOf("secret", secret), state.text, { causes });
+  return { kind: "certificate-expiring", name, answer };
+}
