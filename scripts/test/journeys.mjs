@@ -7,6 +7,7 @@
 export const JOURNEYS = [
   "test/compose/compose.test.ts",
   "test/why/failures.test.ts",
+  "test/deploy/service.test.ts",
   "test/kubernetes/scenarios.test.ts",
   "test/machines/control-plane.test.ts",
   "test/console/oncall.test.ts",

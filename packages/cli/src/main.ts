@@ -23,6 +23,8 @@ import {
   printBug,
   printError,
   processOutput,
+  RESTART_VARIABLE,
+  RestartRequest,
   styleOf,
   waitingTitle,
 } from "@sagong/base/terminal";
@@ -53,7 +55,8 @@ const stop = new AbortController();
 // SIGHUP means that the terminal was closed. Pod processes do not receive it, because they have
 // process groups of their own.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-  process.on(signal, () => stop.abort());
+  const isRestart = process.env[RESTART_VARIABLE] === signal;
+  process.on(signal, () => stop.abort(isRestart ? new RestartRequest("restarting") : undefined));
 }
 if (process.env["npm_command"] !== undefined && !isSupervised) {
   exitWithNpm(() => stop.abort());

@@ -196,7 +196,7 @@ advise() {
   esac
   if [ -r "$UNIT" ] && ! is_used_by_service; then
     echo "sagong.service runs another installation. To change that, begin ExecStart in $UNIT with"
-    echo "  \"$home/current/node\" \"$home/current/bin/sagong.mjs\""
+    echo "  /usr/bin/env \"$home/current/node\" \"$home/current/bin/sagong.mjs\""
     echo "and run: systemctl daemon-reload && systemctl restart sagong"
   fi
   for folder in "$home"/versions/*; do

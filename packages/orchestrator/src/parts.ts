@@ -1,5 +1,8 @@
 /** Parts of a cluster, for the command line. Not a public API. */
 export { FIREWALL_ALLOW, parseAllowedRanges } from "./firewall/allowed-ranges.js";
+export { Firewall, removeFirewall } from "./firewall/firewall.js";
+export { readProtection, updateProtection } from "./firewall/protection.js";
+export { hostOfUrl } from "./layout/machine-layout.js";
 export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";
 export type { BackupSchedule } from "./layout/backup-schedule.js";
@@ -58,6 +61,7 @@ export {
   type ClusterOptions,
   PORT_OFFSET_MAX,
   PROXY_MODES,
+  type Protection,
 } from "./layout/options.js";
 export {
   claimDevFolder,

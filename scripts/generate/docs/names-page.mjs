@@ -20,6 +20,7 @@ backup backup-dump backup-restore | pod | you | [backups of volumes](extensions.
 stays-on-full-disk | pod | you | [avoid eviction](extensions.md#stay-on-a-full-disk)
 simulate | pod | you | the pod's behaviour on a [simulated node](../develop/testing.md)
 restart-on-change | workload | you | [restart on new configuration](extensions.md#restart-after-a-change-of-configuration)
+firewall-allow | Node | you | [admit addresses](operate/machines.md#close-the-ports) to a closed machine
 recreate | Service, Job | you | [change immutable fields](extensions.md#recreate-a-service-or-a-job)
 all-ports | Service | you | [forward all ports](extensions.md#one-address-for-all-ports)
 idle-timeout | autoscaler | you | time without traffic before scaling to zero; default: 5m

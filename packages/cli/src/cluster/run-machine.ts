@@ -10,10 +10,12 @@ import {
   type FirstMachineOptions,
   joinCommands,
   type OpenedMachine,
+  type Protection,
   readMachineRecord,
   runMachine as startMachine,
   type RunningCluster,
   saveApiServerArgs,
+  updateProtection,
 } from "@sagong/orchestrator/parts";
 import { InvalidArgumentError, Option } from "commander";
 import { parseApiServerArgs } from "../apiserver/api-server-args.js";
@@ -26,7 +28,8 @@ import { runtimeToFlags } from "../daemon/runtime-texts.js";
 import { runCluster, type RunContext } from "./run-cluster.js";
 
 /** Flags that `sagong init` and `sagong join --control-plane` share. */
-export interface MachineFlags extends RuntimeFlags, BackupFlags, EndpointFlags, PublicPortsFlags {
+export interface MachineFlags
+  extends RuntimeFlags, BackupFlags, EndpointFlags, PublicPortsFlags, Protection {
   readonly nodeName?: string;
   readonly single: boolean;
   readonly forceNewCluster: boolean;
@@ -58,8 +61,9 @@ export async function runMachine(
 ): Promise<void> {
   const containerRuntime = runtimeChoice(given);
   try {
+    const protection = await updateProtection(opened.layout.dataDir, given);
     const layout = await applyPublicPorts(
-      { ...opened.layout, containerRuntime },
+      { ...opened.layout, containerRuntime, protection },
       given.publicPorts,
     );
     const machine = { ...opened, layout };

@@ -7,7 +7,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { watchPodCheck } from "@sagong/apps/doctor";
 import { SAGONG_VERSION } from "@sagong/base";
-import { type Io, withActivity } from "@sagong/base/terminal";
+import { exitOnRestart, type Io, withActivity } from "@sagong/base/terminal";
 import { RestConnection, RestObjectClient } from "@sagong/client/rest";
 import {
   ApiBalancer,
@@ -34,18 +34,23 @@ import {
   readServingCertificate,
 } from "@sagong/orchestrator/joining";
 import {
+  Firewall,
+  hostOfUrl,
   recordUserFiles,
   lockDataDir,
   MachineTasks,
+  markReady,
   markStopping,
   POD_SHUTDOWN_MS,
+  type Protection,
+  updateProtection,
   waitForRelease,
 } from "@sagong/orchestrator/parts";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
 import type { RunningDaemon, DaemonDependencies } from "../daemon/run-daemon.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 
-export interface NodeFlags extends RuntimeFlags {
+export interface NodeFlags extends RuntimeFlags, Protection {
   readonly token?: string;
   readonly discoveryTokenCaCertHash?: readonly string[];
   readonly nodeName?: string;
@@ -79,6 +84,7 @@ export async function runNode(
 ): Promise<RunningDaemon> {
   const { dataDir } = flags;
   const { clock } = dependencies.around;
+  exitOnRestart(dependencies.io.signal);
   await waitForRelease(dataDir, { clock, signal: dependencies.io.signal });
   // `sagong uninstall` must not delete files that were in the folder before.
   if (!["membership.json", "runtime"].some((name) => existsSync(join(dataDir, name))))
@@ -87,6 +93,7 @@ export async function runNode(
   try {
     const node = await startNode(server, flags, dependencies);
     release ??= lockDataDir(dataDir);
+    markReady(dataDir);
     const close = async (): Promise<void> => {
       markStopping(dataDir);
       await node.close();
@@ -154,6 +161,13 @@ async function startNode(
   );
   parts.push(tasks);
   try {
+    const { firewall, firewallAllow, encrypt } = await updateProtection(dataDir, flags);
+    if (firewall) {
+      const ports = { tcpPorts: [flags.port, flags.port - 1, PROXY_HEALTH_PORT], udpPorts: [] };
+      const peers = { allowed: firewallAllow ?? [], firstPeers: servers.map(hostOfUrl) };
+      const options = { ...settings, ...ports, ...peers, dataDir, nodeName };
+      parts.push(await Firewall.start(options, { ...around, client }));
+    }
     parts.push(
       await startProxy(
         {
@@ -170,7 +184,7 @@ async function startNode(
         { ...around, client },
       ),
     );
-    const agent = await startAgent(node, flags, { around, io, client });
+    const agent = await startAgent(node, { ...flags, encrypt }, { around, io, client });
     parts.push(agent);
     const end = startCertificateRenewal(dataDir, node, { ...around, agent, client });
     parts.push({ close: end });
@@ -218,7 +232,7 @@ async function startAgent(
       port,
       tls: { ca, ...pair },
       readClientCertificate: createNodeTlsReader(dataDir, node),
-      network: { hasRoutes: !readNetworkList(confDir) },
+      network: { hasRoutes: !readNetworkList(confDir), encrypt: flags.encrypt },
       clusterDns: settings.clusterDns,
       clusterDomain: settings.dnsDomain,
       agentVersion: SAGONG_VERSION,

@@ -47,7 +47,7 @@ it("installService() writes a unit that runs the same command, and starts it", a
   await installService({ words, dataDir: "/srv/a" }, { program: PROGRAM, env: {} }, systemd);
   const path = join(dir, "sagong.service");
   const command = '"/usr/bin/node" "/opt/sagong.mjs" "join" "10.0.0.1:6443" "--node-name=a"';
-  expect(readFileSync(path, "utf8")).toContain(`\nExecStart=${command}\n`);
+  expect(readFileSync(path, "utf8")).toContain(`\nExecStart=/usr/bin/env ${command}\n`);
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(serviceFolder(systemd)).toBe("/srv/a");
   expect(calls.slice(1)).toEqual([
@@ -73,7 +73,7 @@ it("formatUnit() keeps credential and CA variables, and makes the unit wait for 
   const lines = formatUnit({ command: PROGRAM, ...folders, env: { ...env, TERM: "xterm" } }).split(
     "\n",
   );
-  expect(lines.filter((line) => line.startsWith("Environment="))).toEqual(
+  expect(lines.filter((line) => line.startsWith('Environment="'))).toEqual(
     Object.entries(env).map(([name, value]) => `Environment="${name}=${value}"`),
   );
   expect(lines).toContain(

@@ -16,6 +16,8 @@ import {
   listOwnEntries,
   POD_SHUTDOWN_MS,
   readMachineRecord,
+  readProtection,
+  removeFirewall,
   removeOwnFiles,
 } from "@sagong/orchestrator/parts";
 import {
@@ -77,6 +79,7 @@ export async function uninstallCommand(
     if (isInUse(dataDir))
       throw new ClusterError(`Cannot remove ${dataDir}: it is in use; stop it with Ctrl-C first`);
     await removeLeftovers(dataDir, io);
+    if (readProtection(dataDir).firewall) await removeFirewall();
     const kind = readMachineRecord(dataDir) ? "machine" : "node";
     for (const name of listOwnEntries(dataDir, kind)) await unmountBelow(join(dataDir, name));
     const kept = removeOwnFiles(dataDir, kind);

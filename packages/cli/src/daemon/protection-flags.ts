@@ -2,15 +2,13 @@
 import { parseAllowedRanges } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 
-export interface ProtectionFlags {
-  readonly firewall: boolean;
-  readonly firewallAllow?: readonly string[];
-  readonly encrypt: boolean;
-}
-
 export function addProtectionFlags(program: Program): Program {
   return program
-    .option("--firewall", "close Sagong's own ports to all but the cluster's nodes and pods", false)
+    .option(
+      "--firewall",
+      "close Sagong's own ports to all but the cluster's nodes and pods; later starts keep this",
+    )
+    .option("--no-firewall", "open these ports again")
     .addOption(
       new Option(
         "--firewall-allow <ranges>",
@@ -19,7 +17,11 @@ export function addProtectionFlags(program: Program): Program {
         .argParser(parseRanges)
         .implies({ firewall: true }),
     )
-    .option("--encrypt", "encrypt the traffic of pods between machines with WireGuard", false);
+    .option(
+      "--encrypt",
+      "encrypt the traffic of pods between machines with WireGuard; later starts keep this",
+    )
+    .option("--no-encrypt", "stop encrypting this traffic");
 }
 
 function parseRanges(text: string, earlier: readonly string[] = []): readonly string[] {

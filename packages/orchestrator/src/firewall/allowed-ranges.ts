@@ -4,6 +4,9 @@ import { parseRange, rangeText } from "@sagong/api/meta";
 /** Annotation of the machine's own node. Its value has the format of `--firewall-allow`. */
 export const FIREWALL_ALLOW = "sagong.dev/firewall-allow";
 
+/** The cure for a join that gets no answer. */
+export const ADMISSION_ADVICE: string = `If the cluster runs with --firewall, admit this machine's address there first: sagong annotate nodes --all --overwrite ${FIREWALL_ALLOW}=ADDRESS`;
+
 export interface AllowedRanges {
   /** In canonical notation, which is safe in a rule. */
   readonly ranges: readonly string[];

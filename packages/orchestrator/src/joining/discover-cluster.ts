@@ -11,6 +11,7 @@ import { type Clock, delay, errorText, hasCode } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
 import type { BootstrapToken } from "@sagong/client/pki";
 import { resourcePath } from "@sagong/client/rest";
+import { ADMISSION_ADVICE } from "../firewall/allowed-ranges.js";
 import type { WaitDependencies } from "../step-dependencies.js";
 import {
   caCertHash,
@@ -137,7 +138,7 @@ function discoveryError(endpoint: string, status: number): JoinError {
 
 function describeFailure(error: unknown, isLate: boolean): string {
   if (isLate) {
-    return `no answer within ${ANSWER_MS / 1_000} s; is the machine on, and does a firewall let this port through?`;
+    return `no answer within ${ANSWER_MS / 1_000} s; is the machine on, and does a firewall let this port through? ${ADMISSION_ADVICE}`;
   }
   const known = OBSTACLES.find(([codes]) => codes.some((code) => hasCode(error, code)));
   return known?.[1] ?? errorText(error);

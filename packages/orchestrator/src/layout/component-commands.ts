@@ -190,6 +190,19 @@ export function stopOrder(layout: ClusterLayout): readonly (readonly string[])[]
 }
 
 /**
+ * Stop order for a restart that leaves the pods running. DNS and ingress serve from their caches, so
+ * they stop last. Node agents and the proxy are missing, because they would remove pods and rules.
+ */
+export function restartOrder(layout: ClusterLayout): readonly (readonly string[])[] {
+  return [
+    ["controller-manager", "scheduler"],
+    ["apiserver"],
+    layout.members.map(({ name }) => name),
+    ["dns", "ingress"],
+  ];
+}
+
+/**
  * The election timeouts that k3s uses, five times etcd's defaults. Machines that also run pods are
  * sometimes slow, and an unnecessary election stops all writes. Leader leases last 15 s, which is
  * longer than an election takes.
@@ -369,6 +382,7 @@ function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
       ? ["--network=pods", `--cni-conf-dir=${cniConfDir(node)}`]
       : [`--pod-cidr=${node.podCidr}`]),
     ...(layout.podDns === undefined ? [] : [`--cluster-dns=${layout.podDns}`]),
+    ...(layout.protection?.encrypt ? ["--encrypt"] : []),
     `--shutdown-grace-period=${POD_SHUTDOWN_MS}ms`,
     `--container-runtime=${kind}`,
     ...(hostProcesses === undefined ? [] : [`--host-processes=${hostProcesses}`]),

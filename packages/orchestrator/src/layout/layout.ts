@@ -15,7 +15,7 @@ import { join } from "node:path";
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import { DEFAULT_TRANSPORT, type Transport } from "@sagong/rpc";
 import { dnsServiceIp, legacyNetwork, loopbackOctet, podsReachServices } from "./network.js";
-import type { ClusterOptions, ProxyMode } from "./options.js";
+import type { ClusterOptions, Protection, ProxyMode } from "./options.js";
 import { componentPorts, memberPorts, nodePort } from "./ports.js";
 
 export interface MemberLayout {
@@ -55,6 +55,7 @@ export interface ClusterLayout {
   readonly dataDir: string;
   /** Name of this machine, if the control plane spans several. */
   readonly machine?: string | undefined;
+  readonly protection?: Protection | undefined;
   /** Whether the cluster can be started again. If not, the store is in memory and the system chooses the ports. */
   readonly isKept: boolean;
   /**

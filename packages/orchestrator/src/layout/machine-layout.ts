@@ -32,7 +32,7 @@ export function machineLayout(
     certSans:
       controlPlaneEndpoint === undefined
         ? certSans
-        : [...new Set([hostOf(controlPlaneEndpoint), ...certSans])],
+        : [...new Set([hostOfUrl(`https://${controlPlaneEndpoint}`), ...certSans])],
     controlPlaneEndpoint,
     metricsFile: hasBackups ? join(dataDir, "metrics.prom") : undefined,
     hasRun: machine.storeEndpoints.length > 0,
@@ -67,11 +67,11 @@ export function joinServerOf(layout: ClusterLayout): string {
     : `https://${controlPlaneEndpoint}`;
 }
 
-/** Host of `host:port`, without the brackets of an IPv6 address. */
-function hostOf(endpoint: string): string {
-  return new URL(`https://${endpoint}`).hostname.replace(/^\[|\]$/g, "");
+/** Host of a URL, without the brackets of an IPv6 address. */
+export function hostOfUrl(url: string): string {
+  return new URL(url).hostname.replace(/^\[|\]$/g, "");
 }
 
-function urlOf(address: string, port: number): string {
+export function urlOf(address: string, port: number): string {
   return `https://${hostAndPort(address, port)}`;
 }

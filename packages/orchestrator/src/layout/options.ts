@@ -107,3 +107,10 @@ function checkIntegerFlag(flag: string, value: number, max: number): void {
     throw new ClusterError(`${flag} ${value}: expected a whole number from 0 to ${max}`);
   }
 }
+
+/** The flags that protect a machine in a public network. An omitted flag keeps its last value. */
+export interface Protection {
+  readonly firewall?: boolean | undefined;
+  readonly firewallAllow?: readonly string[] | undefined;
+  readonly encrypt?: boolean | undefined;
+}

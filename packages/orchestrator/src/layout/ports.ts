@@ -23,7 +23,7 @@ const SCHEDULER_PORT = 10259;
 const DNS_PORT = 10_053;
 /** Default port of CoreDNS' metrics. */
 const DNS_METRICS_PORT = 9_153;
-const INGRESS_PORTS = { http: 10_080, https: 10_443 } as const;
+export const INGRESS_PORTS = { http: 10_080, https: 10_443 } as const;
 /** Default port of kube-proxy's metrics. */
 const PROXY_PORT = 10_249;
 /** Default port of kube-proxy's health checks. It is also the port of the seventh node. */

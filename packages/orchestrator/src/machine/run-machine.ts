@@ -6,10 +6,12 @@
 import { join } from "node:path";
 import { delay, seededRandom } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
+import { exitOnRestart } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
 import { ApiBalancer, startServerDiscovery, readServers } from "@sagong/network/balancer";
 import { saveBackup } from "../backup/save-backup.js";
 import { startBackups } from "../backup/scheduled-backups.js";
+import { startControlPlaneFirewall } from "../firewall/control-plane-firewall.js";
 import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
 import { type ClusterLayout, HOST } from "../layout/layout.js";
 import { localApiServerUrl } from "../layout/machine-layout.js";
@@ -44,6 +46,7 @@ export async function runMachine(
   // Cancels the start if the machine was removed while it was off. Otherwise the start would wait
   // for the store forever.
   const removal = new AbortController();
+  if (isSingle) exitOnRestart(dependencies.signal);
   const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
   const cluster = await run(layout, {
     ...dependencies,
@@ -131,10 +134,14 @@ async function startMachineServices(
   const others = readServers(file).filter((url) => url !== own);
   const { client, currentCertificate } = connectAsAdmin(layout.kubeconfig, clock);
   const ca = (): string => currentCertificate?.().ca ?? pki.ca;
+  const firewall = await startControlPlaneFirewall(layout, others, { ...around, client });
   const balancer = await ApiBalancer.listen(
     { host: HOST, port: layout.apiPort, servers: [own, ...others], ca },
     around,
-  );
+  ).catch(async (error: unknown) => {
+    await firewall?.close();
+    throw error;
+  });
   const stopFollowing = startServerDiscovery(
     { file, preferred: own },
     { ...around, balancer, client },
@@ -177,6 +184,7 @@ async function startMachineServices(
       closing.abort(new Error("closed"));
       await endWatch();
       await tasks.close();
+      await firewall?.close();
       await stopFollowing();
       await client.close();
       await balancer.close();

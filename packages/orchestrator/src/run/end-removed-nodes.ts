@@ -31,3 +31,14 @@ export async function endRemovedNodes(
     if (count > 0) progress.say(`Ended ${formatCount(count, "pod")} of ${name}, which was removed`);
   }
 }
+
+/** Stops the pods that a restart has left running, if the machine stops before its agent starts. */
+export async function endUnmanagedPods(
+  { nodes }: ClusterLayout,
+  { clock }: { readonly clock: Clock },
+): Promise<void> {
+  const { removeNode } = await import("@sagong/node");
+  const around = { clock, logger: silentLogger, random: seededRandom(randomSeed()) };
+  for (const { dataDir } of nodes)
+    await removeNode({ dataDir, graceMsMax: POD_SHUTDOWN_MS }, around);
+}

@@ -134,7 +134,12 @@ export async function runNode(
       port: node.port,
       tls: { ...(await agentCertificate(api.pki, node.name, layout)), ca: api.pki.ca },
       ...(node.podCidr === undefined
-        ? { network: { hasRoutes: !readNetworkList(cniConfDir(node)) } }
+        ? {
+            network: {
+              hasRoutes: !readNetworkList(cniConfDir(node)),
+              encrypt: layout.protection?.encrypt,
+            },
+          }
         : {
             podCidr: node.podCidr,
             apiServer: { host: HOST, port: Number(new URL(api.url).port) },

@@ -1,6 +1,7 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
 import { formatCount, errorText, reportSlowWait } from "@sagong/base";
+import { isRestart } from "@sagong/base/terminal";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
 import { readMachineRecord, recordSuccessfulStart } from "../layout/cluster-record.js";
@@ -8,12 +9,13 @@ import {
   type ComponentProcess,
   componentsOf,
   processesOf,
+  restartOrder,
   stopOrder,
 } from "../layout/component-commands.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
 import { migrateMovedFolder } from "./adopt-folder.js";
-import { endRemovedNodes } from "./end-removed-nodes.js";
+import { endRemovedNodes, endUnmanagedPods } from "./end-removed-nodes.js";
 import { namespaceCommandPrefix } from "./node-namespaces.js";
 import { trustOnlyClusterCa } from "./own-authority.js";
 import { publishCa, publishJoinInfo } from "./publish-join-info.js";
@@ -72,7 +74,7 @@ export async function runProcesses(
     await waitFor("the certificate renewal", endRenewal());
     await waitFor("the simulated nodes", simulated?.close());
     await waitFor("the port relays", namespace?.localhost.endWatches());
-    const order = stopOrder(layout);
+    const order = isRestart(signal) ? restartOrder(layout) : stopOrder(layout);
     // Without a majority of the machines, nothing can be stored, and each component would wait in
     // vain.
     const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
@@ -100,7 +102,7 @@ export async function runProcesses(
     const processors = availableParallelism();
     const order = startOrder(
       parts.filter((part) => !isMember(part)),
-      { processors: processors - members, hasRun: layout.hasRun },
+      { processors: processors - members, hasRun: layout.hasRun || layout.machine !== undefined },
     );
     const start = (step: StartStep): void =>
       order.get(step)?.forEach((part) => supervisor.start(part));
@@ -141,6 +143,8 @@ export async function runProcesses(
     });
   } catch (error) {
     await close();
+    if (layout.machine !== undefined && signal.aborted && !isRestart(signal))
+      await endUnmanagedPods(layout, dependencies);
     throw error;
   }
   const clientUrls = layout.members.map(({ clientUrl }) => clientUrl);

@@ -102,13 +102,17 @@ export class Supervisor {
     return this.#parts.get(name)?.lastOutput ?? "";
   }
 
-  /** Stops one group after the other. Components of the same group stop at the same time. */
+  /**
+   * Stops one group after the other. Components of the same group stop at the same time. Components
+   * in no group are killed at the end.
+   */
   async stop(groups: readonly (readonly string[])[]): Promise<void> {
     this.#stopping = true;
     for (const running of this.#parts.values()) running.restarts.cancel();
     for (const group of groups) {
       await Promise.all(group.map((name) => this.#stopPart(name)));
     }
+    for (const { child, exited } of this.#parts.values()) if (child?.kill("SIGKILL")) await exited;
     await Promise.all(
       [...this.#parts.values()].flatMap(({ logs }) => logs.map((log) => log.close())),
     );

@@ -7,3 +7,4 @@ export {
   serviceFolder,
 } from "./install-service.js";
 export { dataDirOf, formatUnit, SERVICE } from "./systemd-unit.js";
+export { upgradeService } from "./upgrade-service.js";

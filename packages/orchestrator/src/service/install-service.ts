@@ -22,7 +22,7 @@ export interface ServiceDependencies {
   readonly run?: (program: string, args: readonly string[]) => Promise<string>;
 }
 
-const UNIT_DIR = "/etc/systemd/system";
+export const UNIT_DIR = "/etc/systemd/system";
 /**
  * Timeout for systemctl, which waits until a service has stopped. It includes extra time for
  * systemd itself on a slow machine.
@@ -95,6 +95,6 @@ export async function removeService({
   await run("systemctl", ["daemon-reload"]);
 }
 
-function runWithLongTimeout(program: string, args: readonly string[]): Promise<string> {
+export function runWithLongTimeout(program: string, args: readonly string[]): Promise<string> {
   return runTool(program, args, "", SYSTEMCTL_MS);
 }

@@ -1,7 +1,7 @@
 /** The systemd unit of a machine. Pure. */
 import { escapeLine } from "@sagong/base";
-import { EXIT_REMOVED, EXIT_USAGE } from "@sagong/base/terminal";
-import { ClusterError } from "../layout/options.js";
+import { EXIT_REMOVED, EXIT_USAGE, RESTART_VARIABLE } from "@sagong/base/terminal";
+import { ClusterError, type Protection } from "../layout/options.js";
 
 export const SERVICE = "sagong.service";
 /** Timeout for stopping the service and all pods on the machine. */
@@ -33,13 +33,23 @@ const KEPT_VARIABLES = [
 /** Field with the data folder, for `sagong uninstall`. systemd ignores fields that begin with X-. */
 const DATA_FIELD = "X-Sagong-Data";
 
+/** Earlier versions stop in an orderly way at this signal, so the unit also works with them. */
+const RESTART_FIELDS = `RestartKillSignal=SIGHUP\nEnvironment=${RESTART_VARIABLE}=SIGHUP\n`;
+
+/**
+ * With SELinux, a service leaves systemd's domain only through a program of the type `bin_t`
+ * (`unconfined_server_domtrans` in Fedora's policy). The installed Node has `lib_t`, and would get
+ * no executable memory.
+ */
+const LAUNCHER = "/usr/bin/env ";
+
 /**
  * Pods are processes of this unit. Therefore the unit limits neither memory nor tasks, pods get
  * control groups of their own (`Delegate`), and systemd does not kill them (`KillMode`): an orderly
- * stop ends them, and after a crash the next process may take them over.
+ * stop ends them, and after a restart or a crash the next process takes them over.
  *
- * systemd before version 254 ignores `DelegateSubgroup`. With version 2 of control groups, the
- * groups of pods are then beside the unit, as without systemd.
+ * With version 2 of control groups, the groups of pods are beside the unit. Earlier versions made
+ * them inside it, and systemd needs `DelegateSubgroup` to start a process next to those.
  */
 export function formatUnit({ command, workingDir, dataDir, env }: UnitOptions): string {
   const variables = KEPT_VARIABLES.flatMap((name) => {
@@ -63,8 +73,8 @@ ${DATA_FIELD}=${escapeSpecifiers(dataDir)}
 [Service]
 Type=exec
 WorkingDirectory=${escapeSpecifiers(workingDir)}
-${variables.join("")}ExecStart=${command.map((word) => quoteWord(word).replaceAll("$", "$$$$")).join(" ")}
-Restart=on-failure
+${variables.join("")}ExecStart=${LAUNCHER}${command.map((word) => quoteWord(word).replaceAll("$", "$$$$")).join(" ")}
+${RESTART_FIELDS}Restart=on-failure
 RestartSec=5
 RestartPreventExitStatus=${EXIT_USAGE} ${EXIT_REMOVED}
 TimeoutStopSec=${STOP_SECONDS}
@@ -80,6 +90,37 @@ SyslogIdentifier=sagong
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+/**
+ * Adds today's fields to a unit of any version, and sets the given flags. The administrator's edits
+ * stay. Throws if the unit does not run `script`: another program may not know the flags.
+ */
+export function upgradeUnit(unit: string, script: string, protection: Protection): string {
+  const [field, command = ""] = /^ExecStart=((?:.*\\\n)*.*)\n/m.exec(unit) ?? [];
+  if (field === undefined || !command.includes(quoteWord(script).slice(1, -1))) {
+    throw new ClusterError(
+      `Cannot upgrade ${SERVICE}: it runs another installation, expected ${script} in its ExecStart; change that with \`systemctl edit --full sagong\``,
+    );
+  }
+  const launcher = command.startsWith(LAUNCHER) ? "" : LAUNCHER;
+  const restart = unit.includes(RESTART_VARIABLE) ? "" : RESTART_FIELDS;
+  return unit.replace(
+    field,
+    () => `ExecStart=${launcher}${setFlags(command, protection)}\n${restart}`,
+  );
+}
+
+function setFlags(command: string, protection: Protection): string {
+  let text = command;
+  for (const name of ["firewall", "encrypt"] as const) {
+    if (protection[name] === undefined) continue;
+    text = text.replaceAll(new RegExp(` "?--(no-)?${name}"?(?!\\S)`, "g"), "");
+    text += ` "--${protection[name] ? "" : "no-"}${name}"`;
+  }
+  if (!protection.firewallAllow) return text;
+  text = text.replaceAll(/ "?--firewall-allow(=|"? +)\S*/g, "");
+  return `${text} "--firewall-allow=${protection.firewallAllow.join()}"`;
 }
 
 /** The data folder of a unit from `formatUnit()`. Undefined for other units. */

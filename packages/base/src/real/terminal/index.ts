@@ -30,6 +30,7 @@ export {
 export { isInstalled, waitForExit } from "./other-programs.js";
 export { printBug, printError, printHint } from "./print-error.js";
 export { processOutput } from "./process-output.js";
+export { exitOnRestart, isRestart, RESTART_VARIABLE, RestartRequest } from "./restart-request.js";
 export { type Activity, StatusLine, withActivity, withTerminal } from "./status-line.js";
 export {
   COLOURED,

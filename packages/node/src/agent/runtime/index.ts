@@ -6,7 +6,7 @@ export type { ContainerState } from "./model/container-state.js";
 export type { PodSandboxConfig } from "./model/pod-sandbox.js";
 export { removeMountedFolder, unmountBelow } from "./mounts.js";
 export { readNetworkList } from "./network/cni-config.js";
-export { CNI_BIN_DIRS } from "./network/cni-network.js";
+export { BRIDGE_PREFIX, CNI_BIN_DIRS } from "./network/cni-network.js";
 export { requirePodNetworks } from "./network/requirements.js";
 export { NodeMonitor } from "./oci/monitor/node-monitor.js";
 export {

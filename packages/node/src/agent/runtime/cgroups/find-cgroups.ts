@@ -126,7 +126,9 @@ function makeV2Group(
   mount: MountEntry,
   { facts, name }: { readonly facts: CgroupFacts; readonly name: string },
 ): FoundCgroups {
-  let folder = ownFolder(mount, ownPath(facts, ""));
+  // systemd 258 cannot restart a unit whose group has subgroups with limits (systemd#41304).
+  const path = ownPath(facts, "").replace(/\/sagong\.service\/components$/, "");
+  let folder = ownFolder(mount, path);
   for (;;) {
     const group = new ControlGroup([folder]);
     const isTopmost = folder === mount.folder;

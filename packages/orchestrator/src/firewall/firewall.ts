@@ -1,0 +1,165 @@
+/**
+ * Keeps the table of `--firewall` up to date with the cluster's nodes, and restores it if another
+ * program removes it. The table stays after `close()`, so that a restart opens nothing.
+ */
+import { isDeepStrictEqual } from "node:util";
+import { NODES } from "@sagong/api";
+import { REAL_NODES } from "@sagong/api/extensions";
+import type { Node } from "@sagong/api/gen/core-v1";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
+import { Informer } from "@sagong/client/informer";
+import { Nftables } from "@sagong/network/nftables";
+import { FIREWALL_ALLOW, parseAllowedRanges } from "./allowed-ranges.js";
+import {
+  type ClosedDestinations,
+  FIREWALL_REMOVAL,
+  FIREWALL_TABLE,
+  formatFirewallRules,
+} from "./firewall-rules.js";
+import {
+  type KnownPeers,
+  peersOfNodes,
+  readKnownPeers,
+  saveKnownPeers,
+  toRanges,
+} from "./known-peers.js";
+
+export interface FirewallOptions extends Omit<ClosedDestinations, "ranges"> {
+  readonly dataDir: string;
+  readonly nodeName: string;
+  /** The cluster's ranges, comma-separated. */
+  readonly podIps: string | undefined;
+  readonly serviceIps: string;
+  /** The ranges of `--firewall-allow`. */
+  readonly allowed: readonly string[];
+  /** Addresses of the control plane, which are admitted until the cluster has first answered. */
+  readonly firstPeers: readonly string[];
+}
+
+export interface FirewallDependencies {
+  readonly client: ObjectClient;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Returns the addresses of the store's members. Undefined if the machine has no member. */
+  readonly listMembers?: (
+    known: readonly string[],
+    signal: AbortSignal,
+  ) => Promise<readonly string[]>;
+  readonly nftables?: Nftables;
+}
+
+const SYNC_MS = 1_000;
+const MEMBERS_MS = 2_000;
+/** How long a removed machine stays admitted. It must learn of its removal, and then stops. */
+const REMOVAL_GRACE_MS = 10_000;
+
+export async function removeFirewall(): Promise<void> {
+  await new Nftables().run(FIREWALL_REMOVAL);
+}
+
+export class Firewall {
+  readonly #options: FirewallOptions;
+  readonly #dependencies: FirewallDependencies;
+  readonly #nftables: Nftables;
+  readonly #nodes: Informer<Node>;
+  readonly #closing = new AbortController();
+  readonly #loops: Promise<void>[] = [];
+  readonly #admittedUntilMs = new Map<string, number>();
+  #peers: KnownPeers;
+  #saved: KnownPeers | undefined;
+  /** The last transaction, and the kernel's table after it. */
+  #applied: { readonly rules: string; readonly listing: string } | undefined;
+
+  /** Resolves when the table is in place. Does not wait for the cluster. */
+  static async start(
+    options: FirewallOptions,
+    dependencies: FirewallDependencies,
+  ): Promise<Firewall> {
+    const firewall = new Firewall(options, dependencies);
+    await firewall.#apply();
+    firewall.#nodes.start();
+    firewall.#loops.push(
+      firewall.#repeat("update its rules", SYNC_MS, () => firewall.#sync()),
+      firewall.#repeat("list the store's members", MEMBERS_MS, () => firewall.#readMembers()),
+    );
+    return firewall;
+  }
+
+  private constructor(options: FirewallOptions, dependencies: FirewallDependencies) {
+    const { dataDir, firstPeers, podIps = "" } = options;
+    this.#options = options;
+    this.#dependencies = dependencies;
+    this.#nftables = dependencies.nftables ?? new Nftables();
+    this.#nodes = new Informer({ resource: NODES, labelSelector: REAL_NODES }, dependencies);
+    this.#saved = readKnownPeers(dataDir, dependencies.logger);
+    this.#peers = this.#saved ?? { members: firstPeers, nodes: firstPeers, pods: [podIps] };
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort(new Error("closed"));
+    await Promise.all([...this.#loops, this.#nodes.close()]);
+  }
+
+  /** Logs an error once for as long as it lasts. */
+  async #repeat(action: string, everyMs: number, step: () => Promise<void>): Promise<void> {
+    const { clock, logger } = this.#dependencies;
+    const { signal } = this.#closing;
+    let reported: string | void = undefined;
+    while (!signal.aborted) {
+      const error = await step().catch(errorText);
+      if (error && error !== reported && !signal.aborted)
+        logger.warn("firewall step failed: retrying", { action, error });
+      reported = error;
+      await sleep(clock, everyMs, signal);
+    }
+  }
+
+  async #readMembers(): Promise<void> {
+    const members = await this.#dependencies.listMembers?.(
+      this.#peers.members,
+      this.#closing.signal,
+    );
+    this.#peers = { ...this.#peers, members: members ?? [] };
+  }
+
+  async #sync(): Promise<void> {
+    const { nodeName, dataDir } = this.#options;
+    const allowed = this.#nodes.get(nodeName)?.metadata.annotations?.[FIREWALL_ALLOW] ?? "";
+    if (this.#nodes.hasSynced)
+      this.#peers = { ...this.#peers, ...peersOfNodes(this.#nodes.list(), allowed) };
+    await this.#apply(); // First, because the disk may be full.
+    const peers = this.#peers;
+    if (!isDeepStrictEqual(peers, this.#saved)) await saveKnownPeers(dataDir, peers);
+    this.#saved = peers;
+    const [invalid] = parseAllowedRanges(allowed).invalid;
+    if (invalid !== undefined)
+      throw new Error(`${FIREWALL_ALLOW}: skipped "${invalid}", expected an address or a range`);
+  }
+
+  async #apply(): Promise<void> {
+    const { podIps = "", serviceIps } = this.#options;
+    const rules = formatFirewallRules(
+      { ...this.#options, ranges: toRanges([podIps, serviceIps]) },
+      { machines: this.#renewAdmissions(), pods: toRanges(this.#peers.pods) },
+    );
+    const list = (): Promise<string> => this.#nftables.run(`list table ${FIREWALL_TABLE}\n`);
+    if (rules === this.#applied?.rules) {
+      if ((await list().catch(errorText)) === this.#applied.listing) return;
+      this.#dependencies.logger.warn("another program changed the firewall's table: restoring it");
+    }
+    this.#applied = undefined;
+    await this.#nftables.run(rules);
+    this.#applied = { rules, listing: await list() };
+  }
+
+  #renewAdmissions(): readonly string[] {
+    const nowMs = this.#dependencies.clock.monotonicMs();
+    const { members, nodes } = this.#peers;
+    for (const range of toRanges([...members, ...nodes, ...this.#options.allowed]))
+      this.#admittedUntilMs.set(range, nowMs + REMOVAL_GRACE_MS);
+    for (const [range, untilMs] of this.#admittedUntilMs)
+      if (untilMs < nowMs) this.#admittedUntilMs.delete(range);
+    return [...this.#admittedUntilMs.keys()];
+  }
+}

@@ -1,0 +1,117 @@
+/** Machines with `--service` and `--firewall`, under systemd 247, 252 and 257. The steps build on each other. */
+import { findOwnProgram, inspectNode, writeArchive } from "@sagong/orchestrator/archive";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { retryUntil } from "../support/until.js";
+import { hasSites, openSite, type Site } from "./support/site.js";
+import type { TestServer } from "./support/test-server.js";
+
+const WAIT_MS = 120_000;
+const SAGONG = "cd /srv && sagong";
+const INSTALL = `apt-get update && apt-get install --yes --no-install-recommends attr conntrack containernetworking-plugins iproute2 iptables libatomic1 nftables runc wireguard-tools
+command -v wireguard-go || apt-get install --yes --no-install-recommends wireguard-go
+sh /opt/install.sh && mkdir /opt/image && cd /opt/image &&
+cp --parents /usr/bin/perl $(ldd /usr/bin/perl | grep -o '/[^ ]*') . &&
+printf 'FROM scratch\\nCOPY . /\\n' >Dockerfile && sagong image build -t web:1 .`;
+/** Accepts connections at port 8080, and notes its start and its orderly end. */
+const PROGRAM = `sub note { open F, ">>/notes/pod"; print F "@_ "; close F }
+$SIG{TERM} = sub { note "end"; exit }; note "start";
+socket S, 2, 1, 0; bind S, pack "Snx12", 2, 8080; listen S, 99; accept C, S and close C while 1`;
+const MANIFEST = `apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: web }
+spec:
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec:
+      volumes: [{ name: notes, hostPath: { path: /opt } }]
+      containers:
+        - name: web
+          image: web:1
+          command: [/usr/bin/perl, -e, ${JSON.stringify(PROGRAM)}]
+          ports: [{ containerPort: 8080, hostPort: 8080 }]
+          volumeMounts: [{ name: notes, mountPath: /notes }]
+---
+apiVersion: v1
+kind: Service
+metadata: { name: web }
+spec: { type: NodePort, selector: { app: web }, ports: [{ port: 8080, nodePort: 30001 }] }`;
+
+describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_MS }, () => {
+  let site: Site<"a" | "b" | "c" | "worker">;
+  let all: readonly TestServer[];
+
+  const admin = (words: string): Promise<string> => site.servers.a.runOrThrow(`${SAGONG} ${words}`);
+  const onAll = (line: string): Promise<string[]> =>
+    Promise.all(all.map((one) => one.runOrThrow(line)));
+  const waitFor = (server: TestServer, line: string): Promise<unknown> =>
+    retryUntil(`${server.name}: ${line}`, WAIT_MS, () => server.runOrThrow(line));
+  const waitUntilReady = (server: TestServer): Promise<unknown> =>
+    waitFor(server, `grep "pid.:$(systemctl show -P MainPID sagong),.*isReady" /srv/.sagong*/lock`);
+  const scan = async ({ publicAddress }: TestServer): Promise<string> => {
+    const found = await site.laptop.runOrThrow(`nmap -n -Pn -T5 -p1-32767 ${publicAddress}`);
+    return found.match(/^\d+(?=\/tcp +open)/gm)?.join(" ") ?? "";
+  };
+
+  beforeAll(async () => {
+    site = await openSite({ names: ["a", "b", "c", "worker"], versions: { b: 11, c: 13 } });
+    all = Object.values(site.servers);
+    const node = inspectNode(process.execPath);
+    await writeArchive({ node, program: findOwnProgram(), folder: site.project, isQuick: true });
+    for (const { name } of all)
+      await site.laptop.runOrThrow(`tar -cC ${site.project} . | ssh root@${name} tar -xC /opt`, {
+        env: site.env,
+      });
+    await onAll(INSTALL);
+  }, 900_000); // The first use builds the servers' roots.
+  afterAll(() => site.close());
+
+  it("lets machines join after their admission", async () => {
+    const { a, b, c, worker } = site.servers;
+    await admin("init --service --firewall --encrypt --public-ports");
+    await waitUntilReady(a);
+    const join = await admin("token create --control-plane --print-join-command");
+    expect((await b.run(`cd /srv && ${join}`)).stderr).toContain("sagong.dev/firewall-allow=");
+    for (const server of [b, c, worker]) {
+      await admin(`annotate nodes --all --overwrite sagong.dev/firewall-allow=${server.address}`);
+      const command = server === worker ? await admin("token create --print-join-command") : join;
+      await server.runOrThrow(`cd /srv && ${command} --service --firewall --encrypt`);
+      await waitUntilReady(server);
+    }
+    await admin("annotate nodes --all sagong.dev/firewall-allow-");
+    await admin(`apply -f - <<'END'\n${MANIFEST}\nEND`);
+    for (const server of all) await waitFor(server, "grep start /opt/pod");
+  });
+
+  it("shows strangers only ssh and the published ports", async () => {
+    expect(await Promise.all(all.map(scan))).toEqual([
+      "22 80 443 2222 8080 30001",
+      ...all.slice(1).map(() => "22 2222 8080 30001"),
+    ]);
+  });
+
+  it("keeps pods during a restart", async () => {
+    await onAll("systemctl restart sagong");
+    for (const server of all) await waitUntilReady(server);
+    expect(await onAll("cat /opt/pod")).toEqual(all.map(() => "start"));
+  });
+
+  it("ends pods at a shutdown, and finds its peers after all have rebooted", async () => {
+    await Promise.all(all.map((server) => server.reboot()));
+    for (const server of all) await waitFor(server, "grep -x 'start end start ' /opt/pod");
+  });
+
+  it("makes a removed node a stranger", async () => {
+    const { a, worker } = site.servers;
+    await admin("node remove worker");
+    await waitFor(worker, "! systemctl is-active sagong");
+    await waitFor(worker, `timeout 1 bash -c ': </dev/tcp/${a.address}/6443'; [ $? = 124 ]`);
+  });
+
+  it("leaves nothing after an uninstall in the middle of a restart", async () => {
+    await onAll("systemctl restart sagong && sagong uninstall --yes");
+    const traces = `nft list tables | grep sagong; ls /sys/class/net | grep '^s[ag]'; ls -A /srv
+      ls /etc/systemd/system | grep sagong; grep -shE 'node|perl|wireguard|nft' /proc/[0-9]*/comm; true`;
+    expect(await onAll(traces)).toEqual(all.map(() => ""));
+  });
+});
