@@ -4,7 +4,13 @@ export { COMPOSE_NAMES, NoComposeFileError } from "./compose/choose-files.js";
 export type { LiveSettings } from "./compose/compose-context.js";
 export { parseDotenv } from "./compose/dotenv.js";
 export { shellWords } from "./compose/shell-words.js";
-export { type ImportOptions, type ImportResult, importFiles } from "./import-files.js";
+export { identifyProject } from "./identify-project.js";
+export {
+  type ImportedProject,
+  type ImportOptions,
+  type ImportResult,
+  importFiles,
+} from "./import-files.js";
 export type { ManifestFile } from "./manifests/workloads-to-manifests.js";
 export { parseSourceDocuments } from "./parse-source-documents.js";
 export { ImportError } from "./source/import-error.js";

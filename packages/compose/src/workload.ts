@@ -20,6 +20,8 @@ export interface Workload {
   /** Path in the source: `services.web`. */
   readonly path: string;
   readonly runs: "always" | "once" | "on-every-node";
+  /** Cron schedule by which servers repeat a workload that runs once. */
+  readonly schedule?: string | undefined;
   readonly replicas?: number | undefined;
   readonly container: ContainerSettings;
   readonly pod: PodSettings;

@@ -17,6 +17,15 @@ export {
 export { hasImage } from "./images/has-image.js";
 export { sendImages } from "./images/send-images.js";
 export { testWebhook } from "./release/check-webhook.js";
+export { controlServices } from "./operate/control-services.js";
+export { listServices } from "./operate/list-services.js";
+export type { ControlRequest } from "./operate/plan-control.js";
+export {
+  readReleasedProject,
+  type ReleasedProject,
+  withWorkloadNames,
+} from "./operate/released-services.js";
+export { runReleased } from "./operate/run-released.js";
 export { DeployLease } from "./release/deploy-lease.js";
 export { type DeployFlags, deployProject } from "./release/deploy-project.js";
 export {
@@ -30,3 +39,4 @@ export { listReleases } from "./release/release-store.js";
 export { rollBack } from "./release/roll-back.js";
 export { serveTunnel } from "./servers/serve-tunnel.js";
 export { readServerList, serverListPath } from "./servers/server-list.js";
+export type { Target } from "./servers/open-target.js";

@@ -35,7 +35,11 @@ export async function loadServices(
   const named = oneOff === undefined ? services : [oneOff];
   const { project, active } = await loadWithServices(named, kept, load);
   const { workloads } = project;
-  const wanted = named.length > 0 ? named : active;
+  // A scheduled job runs only if it is named.
+  const scheduled = workloads
+    .filter(({ schedule }) => schedule)
+    .map(({ sourceName }) => sourceName);
+  const wanted = named.length > 0 ? named : active.filter((name) => !scheduled.includes(name));
   const needed = inStartOrder(workloads, wanted).map(({ sourceName }) => sourceName);
   const started = (deps ? needed : wanted).filter((name) => name !== oneOff);
   const running = workloads

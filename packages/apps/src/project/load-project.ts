@@ -11,6 +11,8 @@ import { CommandError, readManifests, runForOutput, throwAll } from "@sagong/cli
 import {
   COMPOSE_NAMES,
   dnsLabel,
+  identifyProject,
+  type ImportedProject,
   importFiles,
   type ImportOptions,
   type LiveSettings,
@@ -19,6 +21,7 @@ import {
   type Workload,
 } from "@sagong/compose";
 import { diskFiles } from "./disk-files.js";
+import { forEnvironment } from "./environment-files.js";
 import { findProjectVolume, listProjects } from "./project-records.js";
 
 export interface DevProject extends ProjectContent {
@@ -50,6 +53,8 @@ export interface ProjectSelection {
   readonly volumeName?: LiveSettings["volumeName"];
   /** Set if the project runs on servers, and not on this machine. */
   readonly production?: ImportOptions["production"];
+  /** Name of a second copy on servers, such as `staging`. */
+  readonly environment?: string | undefined;
 }
 
 /** Subfolder of the cluster's data folder. It holds the named volumes of compose projects. */
@@ -74,8 +79,7 @@ export async function loadProject(choice: ProjectSelection, io: Io): Promise<Dev
 
 /** The folder that the user named, or else the folder of the first file. */
 export function projectFolder({ paths: [path = "."] }: ProjectSelection): string {
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  return resolve(isFolder ? path : join(path, ".."));
+  return resolve(isFolder(path) ? path : join(path, ".."));
 }
 
 /** The same choice for a process with another working folder. */
@@ -84,34 +88,67 @@ export function withAbsolutePaths(choice: ProjectSelection): ProjectSelection {
   return { ...choice, paths, envFiles: choice.envFiles?.map((path) => resolve(path)) };
 }
 
+/** Needs no variables of a Compose project's services. Undefined for another kind of project. */
+export function identifyComposeProject(
+  choice: ProjectSelection,
+  io: Io,
+): ImportedProject | undefined {
+  const paths = findComposePaths(choice);
+  try {
+    return (
+      paths &&
+      identifyProject({ ...choice, paths, files: diskFiles(undefined), environment: io.env })
+    );
+  } catch (error) {
+    if (error instanceof NoComposeFileError) return undefined;
+    throw error;
+  }
+}
+
+/** Undefined if the choice is certainly no Compose project. */
+function findComposePaths({ paths }: ProjectSelection): readonly string[] | undefined {
+  const [first = "."] = paths;
+  if (!isFolder(first))
+    return paths.some((file) => /(?:^|[-.])compose\b/.test(basename(file))) ? paths : undefined;
+  if (hasAnyFile(first, COMPOSE_NAMES)) return [first];
+  if (hasAnyFile(first, [...KUSTOMIZATIONS, "Chart.yaml"])) return undefined;
+  // COMPOSE_FILE may name the files, or a parent folder may have them.
+  return manifestCandidates(first).some((name) => hasManifest(join(first, name)))
+    ? undefined
+    : [first];
+}
+
 function loadContent(choice: ProjectSelection, io: Io): Promise<ProjectContent> {
   const [first = "."] = choice.paths;
-  const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  if (!isFolder) {
-    const isCompose = choice.paths.some((file) => /(?:^|[-.])compose\b/.test(basename(file)));
-    if (!isCompose) return loadManifestProject(choice.paths, io);
-    return Promise.resolve(loadComposeProject(choice.paths, choice, io));
+  const composePaths = findComposePaths(choice);
+  try {
+    if (composePaths) return Promise.resolve(loadComposeProject(composePaths, choice, io));
+  } catch (error) {
+    if (!(error instanceof NoComposeFileError && isFolder(first))) throw error;
   }
-  const containsAnyFile = (names: readonly string[]): boolean =>
-    names.some((name) => existsSync(join(first, name)));
-  if (containsAnyFile(COMPOSE_NAMES))
-    return Promise.resolve(loadComposeProject([first], choice, io));
-  if (containsAnyFile(KUSTOMIZATIONS)) return parseRenderedProject(first, runKustomize(first, io));
-  if (containsAnyFile(["Chart.yaml"]))
+  if (choice.environment !== undefined)
+    throw new CommandError("--environment expects a Compose project: use -f and -n for others");
+  if (!isFolder(first)) return loadManifestProject(choice.paths, io);
+  if (hasAnyFile(first, KUSTOMIZATIONS))
+    return parseRenderedProject(first, runKustomize(first, io));
+  if (hasAnyFile(first, ["Chart.yaml"]))
     return parseRenderedProject(first, runHelmTemplate(first, io));
-  const candidates = readdirSync(first).filter((name) => MANIFESTS.includes(extname(name)));
-  if (!candidates.some((name) => hasManifest(join(first, name)))) {
-    try {
-      // COMPOSE_FILE may name the files, or a parent folder may have them.
-      return Promise.resolve(loadComposeProject([first], choice, io));
-    } catch (error) {
-      if (!(error instanceof NoComposeFileError)) throw error;
-    }
-  }
-  if (candidates.length > 0) return loadManifestProject([first], io);
+  if (manifestCandidates(first).length > 0) return loadManifestProject([first], io);
   throw new CommandError(
     `${resolve(first)} has nothing to run: expected ${COMPOSE_NAMES[0]}, ${KUSTOMIZATIONS[0]}, Chart.yaml or Kubernetes manifests`,
   );
+}
+
+function isFolder(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+}
+
+function hasAnyFile(folder: string, names: readonly string[]): boolean {
+  return names.some((name) => existsSync(join(folder, name)));
+}
+
+function manifestCandidates(folder: string): readonly string[] {
+  return readdirSync(folder).filter((name) => MANIFESTS.includes(extname(name)));
 }
 
 /** Distinguishes a manifest from a file such as package.json. Zero bytes occur in UTF-16. */
@@ -125,14 +162,14 @@ function loadComposeProject(
   choice: ProjectSelection,
   io: Io,
 ): DevProject {
-  const { profiles, projectName, envFiles, production } = choice;
+  const { profiles, projectName, envFiles, production, environment } = choice;
   const disk = diskFiles(undefined);
   const sources = new Set<string>();
   const recordSource = (path: string): string => {
     sources.add(resolve(path));
     return path;
   };
-  const { project, files, workloads, remarks } = importFiles({
+  const options: ImportOptions = {
     paths,
     files: {
       ...disk,
@@ -147,7 +184,10 @@ function loadComposeProject(
     projectName,
     envFiles,
     ...(production ? { production } : { live: liveSettings(choice) }),
-  });
+  };
+  const { project, files, workloads, remarks } = importFiles(
+    environment === undefined ? options : forEnvironment(options, environment),
+  );
   const [source = ""] = project.files;
   const parsed = files.flatMap(({ objects }) =>
     objects.flatMap((object) => readManifest(object, source)),

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { deployCommand } from "./deploy-command.js";
+import { findVerb } from "./find-verb.js";
 
 it("advises a server before it builds, if there is no cluster", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-deploy-"));
@@ -21,4 +22,23 @@ it("advises a server before it builds, if there is no cluster", async () => {
   );
   expect(err).toContain("no servers yet. Name one: sagong deploy root@HOST");
   expect(code).toBe(1);
+});
+
+it.each([
+  ["logs -f web", "logs"],
+  ["run web migrate --yes", "run"],
+  ["logs --yes", undefined],
+  ["run b -y", undefined],
+  ["root@a status", undefined],
+])("findVerb() finds in %s the verb %s", (line, verb) => {
+  expect(findVerb(line.split(" "), [])?.verb).toBe(verb);
+});
+
+it.each([
+  ["scale web=two", '"web=two": expected SERVICE=COPIES'],
+  ["stop", "missing required argument"],
+  ["--environment ../a ps", "Expected up to 20 lower-case letters"],
+  ["logs -n x", "Expected a number of lines"],
+])("refuses sagong deploy %s before it connects", async (line, message) => {
+  expect((await typeCommand(deployCommand, line.split(" "))).err).toContain(message);
 });

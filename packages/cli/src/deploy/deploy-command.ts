@@ -2,19 +2,24 @@
 import { type DeployFlags, deployProject } from "@sagong/apps/deploy";
 import type { Command } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
+import { Command as Program } from "commander";
 import { createProgram } from "../command-line.js";
 import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { addAcmeFlags } from "./acme-flags.js";
+import { findVerb, VERB_SUMMARIES } from "./find-verb.js";
 import { addReleaseFlags } from "./release-flags.js";
 
 const EXAMPLES = `
 Examples:
   sagong deploy root@a root@b root@c
   sagong deploy
-  sagong deploy --yes -f compose.yaml -f compose.production.yaml`;
+  sagong deploy --yes -f compose.yaml -f compose.production.yaml
+  sagong deploy --environment staging
+  sagong deploy logs -f web`;
 
-export const deployCommand: Command = (args, io) => {
+export const deployCommand: Command = async (args, io) => {
   const program = addAcmeFlags(addReleaseFlags(createProgram("sagong deploy", io)))
+    .usage("[options] [server... | command]")
     .description(
       "Release the Compose project, manifests or chart of this folder: build the images, show the plan, ask, run the migrations, and replace the pods. A release that fails is taken back.",
     )
@@ -38,11 +43,20 @@ export const deployCommand: Command = (args, io) => {
     .option("--secure", "close the ports of existing servers, and encrypt the traffic between them")
     .option("--replace <name>", "replace this dead server with the server that is the argument")
     .addHelpText("after", EXAMPLES);
+  const visibleCommands = () =>
+    Object.entries(VERB_SUMMARIES).map(([name, about]) => new Program(name).description(about));
+  program.configureHelp({ ...program.configureHelp(), visibleCommands });
+  const split = findVerb(args, program.options);
+  const verb = split && (await import("./deploy-verbs.js")).DEPLOY_VERBS[split.verb];
+  if (verb) return verb(split.args, io);
   return parseAndRun({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];
     const path = servers.find((word) => /^[./]|\.(?:ya?ml|json)$/.test(word));
     if (path !== undefined)
       throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);
+    const [first = ""] = servers;
+    if (Object.hasOwn(VERB_SUMMARIES, first) && flags.yes)
+      context.progress.say(`With --yes, "${first}" is a server. For the command, omit --yes.`);
     return deployProject(servers, flags, context);
   });
 };

@@ -3,14 +3,16 @@ import { type Command as Program, InvalidArgumentError } from "commander";
 import { parseDurationFlag } from "../command-line.js";
 import { collectUnsplit } from "../session/kubectl-flags.js";
 
-export function addDeployedProjectFlags(program: Program): Program {
+/** `taken` are short flags that have another meaning in this command. */
+export function addDeployedProjectFlags(program: Program, ...taken: readonly string[]): Program {
+  const short = (flag: string): string => (taken.includes(flag) ? "" : `${flag}, `);
   return program
     .option(
-      "-f, --file <path>",
+      `${short("-f")}--file <path>`,
       "Compose file, manifest or folder; may be repeated (default: this folder)",
       collectUnsplit,
     )
-    .option("-p, --project-name <name>", "name of the project (default: as in Compose)")
+    .option(`${short("-p")}--project-name <name>`, "name of the project (default: as in Compose)")
     .option(
       "--env-file <file>",
       "file with variables in place of .env; may be repeated",
@@ -26,7 +28,7 @@ export function addDeployedProjectFlags(program: Program): Program {
       "second copy of the project, with compose.NAME.yaml and .env.NAME, in the namespace PROJECT-NAME",
       parseEnvironment,
     )
-    .option("-n, --namespace <name>", "namespace (default: the name of the project)")
+    .option(`${short("-n")}--namespace <name>`, "namespace (default: the name of the project)")
     .option(
       "--kubeconfig <file>",
       "kubeconfig file (default: the project's servers, or else as for sagong get)",
@@ -46,6 +48,8 @@ export function addReleaseFlags(program: Program): Program {
 
 /** `compose.override.yaml` and the namespace `PROJECT-rehearsal` have other purposes. */
 function parseEnvironment(name: string): string {
+  if (name === "production")
+    throw new InvalidArgumentError("Production is the project without this flag.");
   if (name === "override" || name === "rehearsal")
     throw new InvalidArgumentError("This name is reserved. Expected a name such as staging.");
   if (/^[a-z](?:[-a-z0-9]{0,18}[a-z0-9])?$/.test(name)) return name;

@@ -10,7 +10,7 @@ import {
 } from "@sagong/client/session";
 import { readClusterStatus, readLatestChanges } from "@sagong/insight/status";
 import { option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { type ObjectCommand, objectCommand } from "../session/session.js";
 import { statusText } from "./status/status-text.js";
 
 interface StatusFlags {
@@ -22,7 +22,7 @@ interface StatusFlags {
 const MAX_PODS = 5_000;
 const CHANGES = 5;
 
-export const statusCommand: Command = objectCommand<StatusFlags>({
+export const STATUS: ObjectCommand<StatusFlags> = {
   name: "status",
   description:
     "Show the cluster at a glance: each incident with its cause, the apps, the use of resources, and the latest changes.",
@@ -40,7 +40,9 @@ export const statusCommand: Command = objectCommand<StatusFlags>({
     );
   },
   run: status,
-});
+};
+
+export const statusCommand: Command = objectCommand(STATUS);
 
 async function status(
   session: Session,

@@ -32,7 +32,7 @@ import {
 import { option, switchOption } from "../session/kubectl-flags.js";
 import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
 import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
-import { objectCommand } from "../session/session.js";
+import { type ObjectCommand, objectCommand } from "../session/session.js";
 import {
   explanationText,
   type ExplanationView,
@@ -49,7 +49,7 @@ interface WhyFlags extends SelectionFlags, SchedulerFlags {
   readonly output?: string;
 }
 
-export const whyCommand: Command = objectCommand<WhyFlags>({
+export const WHY: ObjectCommand<WhyFlags> = {
   name: "why",
   description:
     "Explain why an object is pending, not ready, restarting or not deleted: the deciding rule, its causes, and what helps. With a URL: each step of a request's way. Without an object: everything that is wrong in the cluster.",
@@ -82,7 +82,9 @@ export const whyCommand: Command = objectCommand<WhyFlags>({
     formatOf(flags);
   },
   run: why,
-});
+};
+
+export const whyCommand: Command = objectCommand(WHY);
 
 function formatOf({ output }: WhyFlags): OutputFormat {
   const format = parseOutputFormat(output);

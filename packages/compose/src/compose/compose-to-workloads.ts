@@ -18,12 +18,13 @@ import { backupSecretOf, withBackup } from "./service-backup.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { labelsOf } from "./service-labels.js";
-import { runPolicyOf } from "./service-life.js";
+import { runPolicyOf, scheduledPolicyOf } from "./service-life.js";
 import { mountAnnotations, mountsOf } from "./service-mounts.js";
 import { workloadNetworks } from "./service-names.js";
 import { portsOf } from "./service-ports.js";
 import { productionWishesOf } from "./service-production.js";
 import { routesOf } from "./service-routes.js";
+import { scheduleOf } from "./service-schedule.js";
 import { containerSettings, podSettings, optionalField } from "./service-settings.js";
 import { userAnnotations } from "./service-user.js";
 import { variablesOf } from "./service-variables.js";
@@ -79,11 +80,12 @@ function readService(named: NamedService, context: ComposeContext): Workload {
   const production = context.production && productionWishesOf(service, ports);
   const isServer =
     ports.length > 0 || readinessProbe !== undefined || Boolean(production?.domains.length);
+  const schedule = (context.production ?? context.live) && scheduleOf(named);
   const workload: Workload = {
     name: label,
     sourceName: named.name,
     path: service.path,
-    ...runPolicyOf(named, isServer),
+    ...(schedule ? { schedule, ...scheduledPolicyOf(service) } : runPolicyOf(named, isServer)),
     replicas: deploy.integer("replicas") ?? service.integer("scale"),
     container: {
       image,

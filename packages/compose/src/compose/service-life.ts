@@ -53,6 +53,13 @@ export function runPolicyOf(
   return { runs: "once", restart: { when: "on-failure" } };
 }
 
+/** Endless retries would keep a scheduled job from its next run. */
+export function scheduledPolicyOf(service: Fields): Pick<Workload, "runs" | "restart"> {
+  const given = policyOf(service);
+  const isLimited = given?.when === "on-failure" && Boolean(given.retries);
+  return { runs: "once", restart: isLimited ? given : { when: "no" } };
+}
+
 /** `deploy.restart_policy` replaces `restart`. Undefined if the service names no policy. */
 function policyOf(service: Fields): RestartPolicy | undefined {
   const plain = readPolicy(service, "restart");

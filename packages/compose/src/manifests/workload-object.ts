@@ -1,4 +1,4 @@
-/** Converts a workload to a Deployment, StatefulSet, DaemonSet or Job. Pure. */
+/** Converts a workload to a Deployment, StatefulSet, DaemonSet, Job or CronJob. Pure. */
 import {
   COPY_FROM_IMAGE,
   type FileOwner,
@@ -12,7 +12,7 @@ import {
   waitForText,
 } from "@sagong/api/extensions";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
-import type { Job } from "@sagong/api/gen/batch-v1";
+import type { CronJob, Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";
 import { ObjectNames } from "../source/object-names.js";
 import type { DataSet, Mount, Storage, Workload } from "../workload.js";
@@ -31,28 +31,12 @@ export interface WorkloadDependencies {
 export function workloadObject(
   workload: Workload,
   needs: WorkloadDependencies,
-): Deployment | StatefulSet | DaemonSet | Job {
+): Deployment | StatefulSet | DaemonSet | Job | CronJob {
   const { name, runs, replicas = 1, rollout = {} } = workload;
   const { minReadySeconds, path: _path, isRecreate, ...steps } = rollout;
   const metadata = { name };
   const template = templateOf(workload, needs);
-  if (runs === "once") {
-    return {
-      apiVersion: "batch/v1",
-      kind: "Job",
-      metadata,
-      spec: {
-        // The node applies the restart policy. Only an evicted pod is replaced.
-        backoffLimit: 0,
-        podFailurePolicy: {
-          rules: [
-            { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
-          ],
-        },
-        template: { ...template, spec: { restartPolicy: "Never", ...podSpecOf(template) } },
-      },
-    };
-  }
+  if (runs === "once") return jobObject(workload, template);
   const selector = { matchLabels: { app: name } };
   const ready = minReadySeconds === undefined ? {} : { minReadySeconds };
   if (runs === "on-every-node") {
@@ -89,6 +73,31 @@ export function workloadObject(
     kind: "Deployment",
     metadata,
     spec: { ...count, selector, ...strategy, ...ready, template },
+  };
+}
+
+function jobObject(
+  { name, schedule, production }: Workload,
+  template: PodTemplateSpec,
+): Job | CronJob {
+  const metadata = { name };
+  const spec: JobSpec = {
+    // The node applies the restart policy. Only an evicted pod is replaced.
+    backoffLimit: 0,
+    podFailurePolicy: {
+      rules: [
+        { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
+      ],
+    },
+    template: { ...template, spec: { restartPolicy: "Never", ...podSpecOf(template) } },
+  };
+  if (schedule === undefined || !production)
+    return { apiVersion: "batch/v1", kind: "Job", metadata, spec };
+  return {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata,
+    spec: { schedule, timeZone: "Etc/UTC", concurrencyPolicy: "Forbid", jobTemplate: { spec } },
   };
 }
 

@@ -110,7 +110,7 @@ function reportUnusedScaling(
 ): void {
   if (rollout?.path !== undefined && kind !== "Deployment")
     remarks.addWarning(rollout.path, `applies only to a Deployment, and this is a ${kind}`);
-  if (replicas !== 1 && (kind === "Job" || kind === "DaemonSet"))
+  if (replicas !== 1 && (kind === "Job" || kind === "CronJob" || kind === "DaemonSet"))
     remarks.addWarning(path, `has ${replicas} replicas, which a ${kind} ignores`);
 }
 

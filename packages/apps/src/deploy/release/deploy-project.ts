@@ -13,6 +13,7 @@ import { acmeChoiceOf, type AcmeFlags, checkAcmeChoice } from "../acme-settings.
 import { hasImage } from "../images/has-image.js";
 import { keepImages } from "../images/keep-images.js";
 import { sendImages } from "../images/send-images.js";
+import { checkEnvironment } from "../operate/check-environment.js";
 import { checkTarget, type Target } from "../servers/open-target.js";
 import { planAcme } from "./acme-plan.js";
 import {
@@ -192,9 +193,11 @@ async function draftRelease(
       hasSecretVariables: true,
     },
   };
+  const shared = await checkEnvironment(session, release, flags);
   const warnings = [
     ...project.warnings.map(({ path, text, isLoss }) => ({ text: `${path}: ${text}`, isLoss })),
     ...remarks.map((text) => ({ text, isLoss: true })),
+    ...shared.map((text) => ({ text, isLoss: true })),
   ];
   return { release, releases, remarks: warnings };
 }

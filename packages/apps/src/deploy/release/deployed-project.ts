@@ -7,6 +7,7 @@ import { dnsLabel } from "@sagong/compose";
 import { defaultDataDir } from "../../project/find-app.js";
 import {
   type DevProject,
+  identifyComposeProject,
   loadProject,
   projectFolder,
   type ProjectSelection,
@@ -38,6 +39,7 @@ export function selectProject(flags: DeployedProjectFlags, servers: number): Pro
     profiles,
     dataDir: defaultDataDir("."),
     production: { servers },
+    environment: flags.environment,
   };
 }
 
@@ -55,6 +57,8 @@ export function loadDeployedProject(
 
 export function namespaceOf(flags: DeployedProjectFlags, project: string): string {
   const { namespace, environment } = flags;
+  if (namespace !== undefined && environment !== undefined)
+    throw new CommandError("expected either --namespace or --environment, which has its own");
   return namespace ?? `${dnsLabel(project)}${environment === undefined ? "" : `-${environment}`}`;
 }
 
@@ -91,11 +95,7 @@ export async function knownTarget(flags: DeployedProjectFlags, io: Io): Promise<
   const name = flags.namespace ?? flags.projectName;
   const project =
     name === undefined
-      ? await loadDeployedProject(flags, 1, io).catch((error: unknown) => {
-          throw new CommandError(
-            `${errorText(error)}\nTo go on without the project's files, add --project-name NAME`,
-          );
-        })
+      ? await identify(flags, io)
       : { name, folder: projectFolder(selectProject(flags, 1)) };
   const namespace = namespaceOf(flags, project.name);
   const { environment } = flags;
@@ -108,4 +108,20 @@ export async function knownTarget(flags: DeployedProjectFlags, io: Io): Promise<
     yes: false,
     mayInstall: false,
   };
+}
+
+async function identify(
+  flags: DeployedProjectFlags,
+  io: Io,
+): Promise<Pick<DevProject, "name" | "folder">> {
+  try {
+    return (
+      identifyComposeProject(selectProject(flags, 1), io) ??
+      (await loadDeployedProject(flags, 1, io))
+    );
+  } catch (error) {
+    throw new CommandError(
+      `${errorText(error)}\nTo go on without the project's files, add --project-name NAME`,
+    );
+  }
 }

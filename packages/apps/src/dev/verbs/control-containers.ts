@@ -10,13 +10,13 @@ import {
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { rewriteCommandHints } from "@sagong/base/terminal";
-import { followObjects, keyIn, LAST_APPLIED, startDeadline } from "@sagong/client/objects";
+import { keyIn, LAST_APPLIED } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import { applyPlan } from "../../project/apply-plan.js";
-import { type App, isRunning, TIMEOUT_MS } from "../../project/project-apps.js";
+import { type App, isRunning } from "../../project/project-apps.js";
 import { DEV_WRITER } from "../apply-app.js";
 import { RESTARTED_AT } from "../development-object.js";
-import { listPods } from "./running-project.js";
+import { currentPods, listPods, waitForPods } from "./project-pods.js";
 import { dependenciesOf, meetsCondition, runsOnce } from "./service-order.js";
 
 export async function stopApp(session: Session, app: App): Promise<void> {
@@ -114,25 +114,6 @@ async function sendRequest({ calls }: Session, pod: Pod, request: string): Promi
   await ifFound(calls.patch(PODS, keyOf(pod), { type: "merge", patch }));
 }
 
-/** `failure` begins the error message for a timeout. */
-async function waitForPods(
-  session: Session,
-  failure: string,
-  isDone: (pods: readonly Pod[]) => boolean,
-): Promise<void> {
-  const limit = startDeadline(session.clock, { ms: TIMEOUT_MS, signal: session.signal });
-  try {
-    for await (const found of followObjects(session, PODS, { signal: limit.signal })) {
-      if (isDone([...found.values()] as readonly Pod[])) return; // The resource determines the type.
-    }
-  } catch (error) {
-    if (!limit.hasPassed()) throw error;
-    throw new CommandError(`${failure} within ${TIMEOUT_MS / 1_000} s`);
-  } finally {
-    limit.cancel();
-  }
-}
-
 function reportNoReplicas({ io }: Session, app: App): void {
   const advice = rewriteCommandHints("sagong dev up -d", io.env);
   io.err(`${app.service} has no replicas. To restore the number in its file: ${advice}\n`);
@@ -140,10 +121,6 @@ function reportNoReplicas({ io }: Session, app: App): void {
 
 function replicasOf({ object }: App): number {
   return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
-}
-
-function currentPods({ hasPod, isCurrent }: App, pods: readonly Pod[]): readonly Pod[] {
-  return pods.filter((pod) => hasPod(pod) && isCurrent(pod));
 }
 
 function containerIdOf({ status }: Pod): string | undefined {

@@ -1,4 +1,4 @@
-/** The pod of `sagong dev run`. Pure. */
+/** The pod of the verb `run`. Pure. */
 import {
   ANONYMOUS_VOLUMES,
   HEALTH_CHECK,

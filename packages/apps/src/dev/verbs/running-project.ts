@@ -1,22 +1,14 @@
 /** Finds the project that a verb is about, and its containers. */
 import { resolve } from "node:path";
-import { PODS } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Io, rewriteCommandHints } from "@sagong/base/terminal";
-import { CommandError, type Session } from "@sagong/client/session";
+import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { loadProject, type ProjectSelection, projectFolder } from "../../project/load-project.js";
-import { type App, listApps } from "../../project/project-apps.js";
+import { listApps } from "../../project/project-apps.js";
 import { findProject, listProjects, type ProjectRecord } from "../../project/project-records.js";
-import { checkService } from "../chosen-services.js";
 import { withProjectSession } from "../projects/project-session.js";
 import { isClusterRunning } from "../projects/shared-cluster.js";
-
-export interface RunningProject {
-  readonly session: Session;
-  readonly record: ProjectRecord;
-  readonly apps: readonly App[];
-}
+import type { RunningProject } from "./project-pods.js";
 
 /** Undefined if the project has never run in the cluster. */
 export async function findRecord(
@@ -55,7 +47,8 @@ export async function withRunningProject<T>(
   return withProjectSession({ dataDir, namespace: record.namespace }, io, async (whole) => {
     const signal = AbortSignal.any([whole.signal, io.signal]);
     const session = { ...whole, signal, calls: whole.calls.withSignal(signal) };
-    return work({ session, record, apps: await listApps(session, record.label) });
+    const { label } = record;
+    return work({ session, label, apps: await listApps(session, label), isDeployed: false });
   });
 }
 
@@ -63,23 +56,6 @@ export function throwNotRunning({ env }: Io): never {
   throw new CommandError(
     rewriteCommandHints("the app does not run: start it with sagong dev -d", env),
   );
-}
-
-/** The workloads of the named services. If no service is named, returns all workloads. */
-export function chooseApps(apps: readonly App[], names: readonly string[]): readonly App[] {
-  const services = apps.map(({ service }) => service);
-  for (const name of names) checkService(name, services);
-  return apps.filter(({ service }) => names.length === 0 || names.includes(service));
-}
-
-/**
- * Lists pods in all namespaces, because manifests may name their own namespace. The oldest pod
- * comes first.
- */
-export async function listPods({ calls }: Session): Promise<readonly Pod[]> {
-  const pods = (await calls.list(PODS)).items as readonly Pod[]; // The resource determines the type.
-  const ageOf = ({ metadata }: Pod): string => `${metadata.creationTimestamp} ${metadata.name}`;
-  return pods.toSorted((a, b) => ageOf(a).localeCompare(ageOf(b)));
 }
 
 function requireSingleProject(named: readonly ProjectRecord[]): ProjectRecord | undefined {

@@ -20,6 +20,10 @@ export function runsOnce({ resource }: App): boolean {
   return ["jobs", "pods"].includes(resource.resource);
 }
 
+export function isScheduled({ resource }: App): boolean {
+  return resource.resource === "cronjobs";
+}
+
 export function withDependencies(chosen: readonly App[], all: readonly App[]): readonly App[] {
   const found = new Set(chosen);
   // The loop also visits the entries that it adds.

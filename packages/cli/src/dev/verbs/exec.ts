@@ -1,16 +1,6 @@
-/** `sagong dev exec`: runs a command in the container of a service. */
-import { serviceState, serviceStateText } from "@sagong/api/extensions";
-import {
-  chooseApps,
-  listPods,
-  type RunningProject,
-  throwNotRunning,
-  withRunningProject,
-} from "@sagong/apps/dev";
-import { isRunning } from "@sagong/apps/project";
+/** The verb `exec`: runs a command in the container of a service. */
+import { findContainer, type RunningProject } from "@sagong/apps/dev";
 import type { Io } from "@sagong/base/terminal";
-import { defaultContainer } from "@sagong/client/objects";
-import { CommandError } from "@sagong/client/session";
 import { createProgram, parseWholeNumber } from "../../command-line.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
 import {
@@ -20,66 +10,56 @@ import {
   hasTty,
   variablesOf,
 } from "./command-flags.js";
-import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.js";
+import { parseAndRun } from "./project-flags.js";
+import { DEV, type VerbPlace } from "./verb-place.js";
 
 interface Flags extends CommandFlags {
   readonly index: number;
 }
 
-const EXAMPLES = `
-Examples:
-  sagong dev exec api sh
-  sagong dev exec -T db psql -U postgres <dump.sql`;
+const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
 
-export function execVerb(args: readonly string[], io: Io): Promise<number> {
-  const program = addCommandFlags(createProgram("sagong dev exec", io))
+export function execVerb(args: readonly string[], io: Io, place: VerbPlace = DEV): Promise<number> {
+  const program = addCommandFlags(createProgram(`${place.command} exec`, io))
     .description(
       "Run a command in the container of a service, and return its exit code. -e needs env in the image, and -w needs sh.",
     )
     .argument("<service>")
-    .argument("<command...>")
+    .argument("[command...]", "default: bash, or else sh")
     .option(
       "--index <n>",
       "number of the container, if the service has several",
       parseWholeNumber,
       1,
     )
-    .addHelpText("after", EXAMPLES);
-  return parseAndRun({ program: addProjectFlags(program), args, io }, async (context) => {
+    .addHelpText(
+      "after",
+      `\nExamples:\n  ${place.command} exec api\n  ${place.command} exec -T db psql -U postgres <dump.sql`,
+    );
+  return parseAndRun({ program: place.addFlags(program), args, io }, (context) => {
     const flags = program.opts<Flags>();
     const [service = ""] = program.args;
     const run = (project: RunningProject) =>
       exec(project, { service, command: commandOf(program) }, flags);
-    return (await withRunningProject(projectChoice(flags), context, run)) ?? throwNotRunning(io);
+    return place.open(program, context, run);
   });
 }
 
 async function exec(
-  { session, apps }: RunningProject,
+  project: RunningProject,
   { service, command }: { readonly service: string; readonly command: readonly string[] },
   flags: Flags,
 ): Promise<number> {
+  const { session } = project;
   const { io } = session;
-  const all = await listPods(session);
-  const pods = chooseApps(apps, [service]).flatMap((app) =>
-    all.filter((pod) => app.hasPod(pod) && app.isCurrent(pod)),
-  );
-  const pod = pods[flags.index - 1];
-  if (pods.length === 0) throw new CommandError(`${service} is not running`);
-  if (!pod) throw new CommandError(`--index is ${flags.index}, expected 1 to ${pods.length}`);
-  if (!isRunning(pod))
-    throw new CommandError(
-      `${service} is not running: ${serviceStateText(serviceState(pod, all))}`,
-    );
+  const source = await findContainer(project, service, flags.index);
   // The API has no fields for these two settings.
   const variables = [...variablesOf(flags, io)].map(([name, value]) => `${name}=${value}`);
   const words = [
     ...(flags.workdir === undefined ? [] : ["sh", "-c", 'cd "$0" && exec "$@"', flags.workdir]),
     ...(variables.length === 0 ? [] : ["env", ...variables]),
-    ...command,
+    ...(command.length > 0 ? command : SHELL),
   ];
-  const { namespace = "", name = "" } = pod.metadata;
-  const source = { namespace, pod: name, container: defaultContainer(pod) ?? "" };
   const tty = hasTty(flags, io);
   return execWithInput(session, source, {
     ...containerOutput(io, tty),

@@ -22,9 +22,9 @@ export interface ProjectFlags {
   readonly profile?: readonly string[];
 }
 
-/** `taken` is a short flag that has another meaning after this verb. */
-export function addProjectFlags(program: Program, taken?: "-f" | "-p"): Program {
-  const short = (flag: string): string => (flag === taken ? "" : `${flag}, `);
+/** `taken` are short flags that have another meaning after this verb. */
+export function addProjectFlags(program: Program, ...taken: readonly string[]): Program {
+  const short = (flag: string): string => (taken.includes(flag) ? "" : `${flag}, `);
   return program
     .option(
       `${short("-f")}--file <file>`,
@@ -80,7 +80,8 @@ export async function parseAndRun(
     return await work(commandContext(io));
   } catch (error) {
     if (io.signal.aborted) return exitCodeAfterCtrlC();
-    printError(io, errorLine(error));
+    const line = errorLine(error);
+    if (line !== "") printError(io, line);
     return error instanceof ExitCodeError ? error.code : EXIT_FAILURE;
   }
 }

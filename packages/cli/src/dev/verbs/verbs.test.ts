@@ -3,11 +3,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { NAMES, RESTART_POLICY, type ServiceState } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { type OneOffOptions, oneOffPod } from "@sagong/apps/dev";
+import { containersText, type OneOffOptions, oneOffPod } from "@sagong/apps/dev";
 import { defaultDataDir } from "@sagong/apps/project";
 import { Option } from "commander";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { containersText } from "./ps.js";
 import { splitVerb } from "./split-verb.js";
 
 function folderWith(files: Readonly<Record<string, string>>): string {

@@ -1,0 +1,126 @@
+/**
+ * Restarts, stops, starts and scales released services, under the Lease of releases. Copies and
+ * schedules are applied as a release applies them, so the next release restores the file's values.
+ */
+import { randomUUID } from "node:crypto";
+import type { KubeObject } from "@sagong/api";
+import { escapeLine } from "@sagong/base";
+import { keyIn } from "@sagong/client/objects";
+import { CommandError, type Session, withSignal } from "@sagong/client/session";
+import { RESTARTED_AT } from "../../dev/development-object.js";
+import { waitForPods } from "../../dev/verbs/project-pods.js";
+import { isScheduled } from "../../dev/verbs/service-order.js";
+import { isRunning } from "../../project/project-apps.js";
+import { DeployLease } from "../release/deploy-lease.js";
+import { secretValues } from "../release/describe-changes.js";
+import { explainFailure, RolloutError } from "../release/explain-failure.js";
+import { type ReleaseContext, runStage, type StageContext } from "../release/run-stage.js";
+import { type ControlRequest, type ControlStep, planControl } from "./plan-control.js";
+import { readReleasedProject, type ReleasedService, replicasOf } from "./released-services.js";
+
+/** Resolves when the services are ready, or have stopped. A failure takes nothing back. */
+export async function controlServices(
+  request: ControlRequest,
+  context: Omit<ReleaseContext, "checkLease">,
+): Promise<void> {
+  const { say, interrupt } = context;
+  const interruptible = withSignal(context.session, interrupt);
+  // A mistake shows before the wait for the Lease, which also needs an existing namespace.
+  planControl(request, (await readReleasedProject(interruptible)).apps);
+  const holder = `sagong deploy ${request.verb} (${randomUUID().slice(0, 8)})`;
+  const lease = await DeployLease.acquire(context.session, { holder, say, signal: interrupt });
+  try {
+    const session = withSignal(interruptible, lease.signal);
+    const { apps, release, unfinished } = await readReleasedProject(session);
+    if (unfinished)
+      throw new CommandError(
+        `release ${unfinished.number} was interrupted: deploy or roll back first`,
+      );
+    const steps = planControl(request, apps);
+    if (steps.length === 0) say(`There is nothing to ${request.verb}.`);
+    const leased = { ...context, session, checkLease: () => lease.check() };
+    for (const step of steps) {
+      const result = await runStep(step, leased).catch((error: unknown) =>
+        throwWithCause(session, error, release.content.objects),
+      );
+      say(escapeLine(`${step.app.service} ${result}`));
+    }
+  } catch (error) {
+    throw lease.signal.aborted ? lease.signal.reason : error;
+  } finally {
+    await lease.release();
+  }
+}
+
+/** Resolves with the end of a sentence about the service. */
+async function runStep(step: ControlStep, context: StageContext): Promise<string> {
+  const { session } = context;
+  const { app } = step;
+  switch (step.action) {
+    case "restart": {
+      const annotations = { [RESTARTED_AT]: new Date(session.clock.wallMs()).toISOString() };
+      const patch = { spec: { template: { metadata: { annotations } } } };
+      context.checkLease();
+      await session.calls.patch(app.resource, keyIn(app.namespace, app), { type: "merge", patch });
+      await runStage({ applied: [], awaited: [{ ...app.released, action: "check" }] }, context);
+      return "has restarted";
+    }
+    case "start":
+      await apply(
+        app,
+        isScheduled(app) ? { suspend: false } : { replicas: replicasOf(app.object) || 1 },
+        context,
+      );
+      return isScheduled(app) ? "follows its schedule again" : "has started";
+    case "suspend":
+      await apply(app, { suspend: true }, context);
+      return "begins no more runs. The next release resumes its schedule.";
+    case "scale":
+      return scale(app, step.replicas, context);
+  }
+}
+
+async function scale(
+  app: ReleasedService,
+  replicas: number,
+  context: StageContext,
+): Promise<string> {
+  await apply(app, { replicas }, context);
+  if (replicas === 0) {
+    const failure = `${app.service} has not stopped`;
+    await waitForPods(
+      context.session,
+      failure,
+      (pods) => !pods.filter(app.hasPod).some(isRunning),
+      app.namespace,
+    );
+  }
+  const released = replicasOf(app.object);
+  const state = replicas === 0 ? "has stopped" : `runs ${copiesText(replicas)}`;
+  if (replicas === released) return `${state}, as in its release`;
+  const field = app.isCompose ? "deploy.replicas" : "spec.replicas";
+  return `${state}. The next release returns to ${copiesText(released)}, unless you set ${field} to ${replicas}.`;
+}
+
+/** Applies the released workload with these fields in its spec, and waits until it is ready. */
+function apply(app: ReleasedService, fields: object, context: StageContext): Promise<void> {
+  const released: KubeObject & { readonly spec?: object } = app.released.object;
+  const object = { ...released, spec: { ...released.spec, ...fields } };
+  const applied = { ...app.released, object, action: "update" } as const;
+  const awaited = isScheduled(app) ? [] : [{ ...applied, action: "check" } as const];
+  return runStage({ applied: [applied], awaited }, context);
+}
+
+async function throwWithCause(
+  session: Session,
+  error: unknown,
+  objects: readonly KubeObject[],
+): Promise<never> {
+  if (!(error instanceof RolloutError)) throw error;
+  const { reason, details } = await explainFailure(session, error, secretValues(objects));
+  throw new CommandError(
+    [reason, ...details, "The cluster keeps trying."].map(escapeLine).join("\n"),
+  );
+}
+
+const copiesText = (count: number): string => (count === 1 ? "1 copy" : `${count} copies`);

@@ -1,0 +1,60 @@
+/** The rows of `sagong deploy ps`. A service that should run has a row even if it does not. */
+import { serviceStateText } from "@sagong/api/extensions";
+import type { CronJob } from "@sagong/api/gen/batch-v1";
+import { isReady } from "@sagong/api/types";
+import { listContainers, type ListedContainer } from "../../dev/verbs/list-containers.js";
+import { chooseApps } from "../../dev/verbs/project-pods.js";
+import { isScheduled, runsOnce } from "../../dev/verbs/service-order.js";
+import { podTemplateOf } from "../../project/object-kinds.js";
+import type { ReleasedProject, ReleasedService } from "./released-services.js";
+
+export async function listServices(
+  project: ReleasedProject,
+  names: readonly string[],
+): Promise<readonly ListedContainer[]> {
+  const ports = new Map(project.apps.map((app) => [app.service, portsOf(app)]));
+  const all = await listContainers(project, names, ports);
+  const rows = chooseApps(project.apps, names).flatMap((app) =>
+    rowsOf(
+      app,
+      all.filter(({ pod }) => pod && app.hasPod(pod)),
+    ),
+  );
+  return [...rows, ...all.filter(({ isOneOff }) => isOneOff)];
+}
+
+function rowsOf(app: ReleasedService, own: readonly ListedContainer[]): readonly ListedContainer[] {
+  const { service, isStopped } = app;
+  if (runsOnce(app)) return own;
+  const idle: ListedContainer = {
+    service,
+    state: { kind: "waiting", services: [] },
+    isOneOff: false,
+    ports: [],
+  };
+  const last = own.at(-1);
+  if (isScheduled(app)) {
+    const { spec } = app.object as CronJob; // The resource determines the type.
+    const plan = isStopped ? "stopped" : `scheduled (${spec?.schedule})`;
+    const run = last
+      ? `, run of ${last.pod?.metadata.creationTimestamp} ${serviceStateText(last.state)}`
+      : "";
+    return [...own.slice(0, -1), { ...(last ?? idle), status: plan + run }];
+  }
+  if (!last) return [{ ...idle, status: isStopped ? "stopped" : "not running" }];
+  return own.map((row) => {
+    const { pod, state } = row;
+    // The containers of a lost server keep their last state.
+    const isStale = ["running", "healthy"].includes(state.kind) && pod && !isReady(pod);
+    if (isStale)
+      return { ...row, state: { kind: "starting", isRunning: true }, status: "not ready" };
+    return { ...row, status: serviceStateText(state) };
+  });
+}
+
+function portsOf({ object }: ReleasedService): readonly string[] {
+  const ports = podTemplateOf(object)?.spec?.containers[0]?.ports ?? [];
+  return ports.map(
+    ({ hostPort, containerPort }) => `${hostPort ? `${hostPort}->` : ""}${containerPort}`,
+  );
+}

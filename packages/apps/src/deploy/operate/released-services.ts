@@ -1,0 +1,96 @@
+/** The services of a deployed project. They come from its release, so no file is needed. */
+import { ifFound, type KubeObject } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { CronJob } from "@sagong/api/gen/batch-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { keyOfTarget } from "@sagong/client/objects";
+import { CommandError, type Session } from "@sagong/client/session";
+import type { RunningProject } from "../../dev/verbs/project-pods.js";
+import { isScheduled } from "../../dev/verbs/service-order.js";
+import { objectId, objectName, podTemplateOf } from "../../project/object-kinds.js";
+import { targetOf } from "../../project/plan-project.js";
+import { type App, appOf } from "../../project/project-apps.js";
+import { currentRelease, isUnfinished, type Release } from "../release/release.js";
+import { listReleases } from "../release/release-store.js";
+import { type RenderedObject, renderRelease } from "../release/render-release.js";
+
+export interface ReleasedProject extends RunningProject<ReleasedService> {
+  readonly release: Release;
+  readonly unfinished: Release | undefined;
+}
+
+/** `object` is the workload as the project describes it, with its dependencies. */
+export interface ReleasedService extends App {
+  readonly released: RenderedObject;
+  /** Whether the workload has no replicas in the cluster, or its schedule is suspended. */
+  readonly isStopped: boolean;
+}
+
+/** Rejects with `CommandError` if the project has no release. */
+export async function readReleasedProject(session: Session): Promise<ReleasedProject> {
+  const { namespace } = session;
+  const releases = await listReleases(session);
+  const unfinished = releases.findLast(isUnfinished);
+  // The logs of a first release are of interest before it has succeeded.
+  const release = currentRelease(releases) ?? unfinished;
+  if (!release)
+    throw new CommandError(`namespace ${namespace} has no live release: see sagong releases`);
+  const workloads = renderRelease(release, namespace).filter(({ object }) => podTemplateOf(object));
+  const found = await Promise.all(workloads.map((one) => readService(session, one, release)));
+  const apps = found.toSorted((a, b) => a.service.localeCompare(b.service));
+  return { session, label: namespace, apps, isDeployed: true, release, unfinished };
+}
+
+/** Replaces names of services by `TYPE/NAME`. Returns any other list of words unchanged. */
+export async function withWorkloadNames(
+  session: Session,
+  words: readonly string[],
+): Promise<readonly string[]> {
+  const release = words.length > 0 ? currentRelease(await listReleases(session)) : undefined;
+  const objects = release ? renderRelease(release, session.namespace) : [];
+  const found = words.flatMap((word) => objects.find(({ title }) => title === word) ?? []);
+  return found.length === words.length ? found.map(({ object }) => objectName(object)) : words;
+}
+
+export function replicasOf(object: KubeObject): number {
+  return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
+}
+
+/** Whether the pods can write to a volume or a folder that outlasts them. */
+export function writesToVolume({ object }: App): boolean {
+  const { containers = [], volumes = [] } = podTemplateOf(object)?.spec ?? {};
+  const lasting = volumes.filter((one) => one.persistentVolumeClaim ?? one.hostPath ?? one.nfs);
+  return containers
+    .flatMap(({ volumeMounts = [] }) => volumeMounts)
+    .some(({ name, readOnly }) => !readOnly && lasting.some((one) => one.name === name));
+}
+
+async function readService(
+  session: Session,
+  released: RenderedObject,
+  { content }: Release,
+): Promise<ReleasedService> {
+  const target = targetOf(session, released.object);
+  const live =
+    (await ifFound(session.calls.get(target.resource, keyOfTarget(target)))) ?? target.object;
+  const app = appOf(target.resource, live);
+  const service = Object.hasOwn(content.services, app.name)
+    ? content.services[app.name]
+    : undefined;
+  // The Jobs of a CronJob have its name and a number.
+  const isScheduledRun = ({ metadata: { namespace, labels } }: Pod): boolean =>
+    namespace === app.namespace &&
+    /^(.*)-\d{8,}$/.exec(labels?.["job-name"] ?? "")?.[1] === app.name;
+  return {
+    ...app,
+    service: service ?? app.name,
+    isCompose: service !== undefined,
+    object: content.objects.find((one) => objectId(one) === released.id) ?? live,
+    released,
+    isStopped: replicasOf(live) === 0 || (live as CronJob).spec?.suspend === true, // Other kinds lack the field.
+    hasPod: isScheduled(app) ? isScheduledRun : app.hasPod,
+    // Pods of two releases may serve side by side. A pod with a reason was given up by its node.
+    isCurrent: ({ metadata, status }) =>
+      !metadata.deletionTimestamp && !(status?.phase === "Failed" && status.reason),
+  };
+}

@@ -1,0 +1,72 @@
+/** Prints the logs of services. */
+import { PODS } from "@sagong/api";
+import { serviceState } from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { errorText } from "@sagong/base";
+import { EXIT_FAILURE, EXIT_OK, printError } from "@sagong/base/terminal";
+import { followObjects } from "@sagong/client/objects";
+import { LogFollower } from "@sagong/client/session";
+import { listApps } from "../../project/project-apps.js";
+import { AppLog } from "../app-log.js";
+import { chooseApps, podNamespace, type RunningProject } from "./project-pods.js";
+
+export interface LogOptions {
+  readonly follow: boolean;
+  /** Negative: all lines. */
+  readonly tail?: number;
+  readonly timestamps: boolean;
+  readonly logPrefix: boolean;
+  readonly color: boolean;
+}
+
+/** Resolves with the exit code. */
+export async function showLogs(
+  project: RunningProject,
+  names: readonly string[],
+  { follow, tail = -1, timestamps, logPrefix, color }: LogOptions,
+): Promise<number> {
+  const { session, label, isDeployed } = project;
+  const { io, signal } = session;
+  const apps = chooseApps(project.apps, names);
+  const log = new AppLog(color ? io : { ...io, env: { NO_COLOR: "1" } });
+  log.add(apps.map(({ service }) => service));
+  const services = new Map<string, string>();
+  let exitCode = EXIT_OK;
+  const follower = new LogFollower(session, {
+    signal,
+    format: { timestamps: timestamps || undefined },
+    query: { follow: follow || undefined, tailLines: tail < 0 ? undefined : tail },
+    show: ({ namespace, pod }, line) =>
+      logPrefix ? log.show(services.get(`${namespace}/${pod}`) ?? pod, line) : log.printPlain(line),
+    onError: (error) => {
+      printError(io, `error: ${errorText(error)}`);
+      exitCode = EXIT_FAILURE;
+    },
+  });
+  for await (const found of followObjects(session, PODS, {
+    namespace: podNamespace(project),
+    signal,
+  })) {
+    const pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+    const own = apps.flatMap(({ service, hasPod }) =>
+      pods.filter(hasPod).map((pod) => ({ service, pod })),
+    );
+    for (const {
+      service,
+      pod: { metadata },
+    } of own)
+      services.set(`${metadata.namespace}/${metadata.name}`, service);
+    follower.update(own.map(({ pod }) => pod));
+    // A schedule or a release may start another container at any time.
+    if (follow && isDeployed) continue;
+    const isOver = ({ pod }: { readonly pod: Pod }): boolean =>
+      !pod.metadata.deletionTimestamp &&
+      ["exited", "blocked"].includes(serviceState(pod, pods).kind);
+    if (!follow || (own.length > 0 && own.every(isOver))) break;
+    // A service also has no pod for a moment while its container is replaced.
+    if (own.length === 0 && (await listApps(session, label)).length === 0) break;
+  }
+  await follower.waitForEnd();
+  signal.throwIfAborted();
+  return exitCode;
+}
