@@ -1,4 +1,5 @@
 /** Parts of a cluster, for the command line. Not a public API. */
+export { waitUntil } from "./machine/control-plane-admin.js";
 export { FIREWALL_ALLOW, parseAllowedRanges } from "./firewall/allowed-ranges.js";
 export { Firewall, removeFirewall } from "./firewall/firewall.js";
 export { readProtection, updateProtection } from "./firewall/protection.js";

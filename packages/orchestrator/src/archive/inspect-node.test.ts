@@ -40,7 +40,12 @@ describe("inspectNode()", () => {
 
   it("names the libraries that a bare machine lacks", () => {
     const node = writeNode(["libnode.so.115", "libc.so.6", "libatomic.so.1"]);
-    expect(() => inspectNode(node)).toThrow("needs libnode.so.115, libatomic.so.1, which a bare");
+    expect(() => inspectNode(node)).toThrow("needs libnode.so.115, which a bare");
+  });
+
+  it("accepts the official Node 26, and names the package with libatomic", () => {
+    const node = writeNode(["libatomic.so.1", "libc.so.6"], 26);
+    expect(inspectNode(node).packages).toEqual(["libatomic1"]);
   });
 
   it("rejects an old Node, a Node without a licence, and files that are not Node", () => {

@@ -1,5 +1,5 @@
 /**
- * Checks that a Node binary runs on a machine with nothing else installed, and finds the binary's
+ * Checks that a Node binary runs on a machine with a minimal Linux, and finds the binary's
  * licence.
  */
 import { execFileSync } from "node:child_process";
@@ -9,6 +9,8 @@ import { readElf } from "./read-elf.js";
 
 /** glibc and GCC's runtime. Even a minimal Debian installation has these libraries. */
 const BARE_LIBRARY = /^(?:lib(?:c|m|dl|pthread|rt|gcc_s|stdc\+\+)|ld-linux[-\w]*)\.so\.\d+$/;
+/** Debian's packages for the other libraries that builds from nodejs.org need. */
+const LIBRARY_PACKAGES = new Map([["libatomic.so.1", "libatomic1"]]);
 /**
  * Paths of the licence below Node's prefix, in builds from nodejs.org and in distribution packages.
  */
@@ -22,6 +24,8 @@ export interface ArchiveNode {
   readonly version: string;
   /** Path of its licence. */
   readonly licence: string;
+  /** Debian's packages with the libraries that it needs, and that a bare machine lacks. */
+  readonly packages: readonly string[];
 }
 
 /**
@@ -35,11 +39,11 @@ export function inspectNode(given: string, licence?: string): ArchiveNode {
   const program = readElf(readFileSync(path));
   if (!program) throw refusal(`it is no program for Linux on x64 or arm64; ${ADVICE}`);
   const { arch, libraries } = program;
-  const lacking = libraries.filter((name) => !BARE_LIBRARY.test(name));
+  const lacking = libraries.filter(
+    (name) => !BARE_LIBRARY.test(name) && !LIBRARY_PACKAGES.has(name),
+  );
   if (lacking.length > 0) {
-    throw refusal(
-      `it needs ${lacking.join(", ")}, which a bare machine lacks; ${ADVICE}, version 24 or older`,
-    );
+    throw refusal(`it needs ${lacking.join(", ")}, which a bare machine lacks; ${ADVICE}`);
   }
   const prefix = join(path, "../..");
   const runsHere = process.platform === "linux" && arch === process.arch;
@@ -55,7 +59,8 @@ export function inspectNode(given: string, licence?: string): ArchiveNode {
     throw refusal(
       `its licence is not in ${places.join(" or ")}; \`npm run release\` takes its path as --node-licence`,
     );
-  return { path, arch, version, licence: found };
+  const packages = libraries.flatMap((name) => LIBRARY_PACKAGES.get(name) ?? []);
+  return { path, arch, version, packages, licence: found };
 }
 
 function readVersion(path: string): string | undefined {

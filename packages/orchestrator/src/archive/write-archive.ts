@@ -4,6 +4,7 @@
  *
  *   sagong                         starts the program with the Node beside it
  *   node, NODE-LICENSE
+ *   node-packages                  Debian's packages that this Node needs, one per line
  *   package.json, bin, dist        the package `sagong`, with LICENSE and dist/LICENCES.txt
  *   node_modules                   its dependencies, each with its licence
  *   install.sh                     for `--remove`
@@ -42,6 +43,9 @@ export interface ArchiveOptions {
   readonly isQuick?: boolean;
 }
 
+/** The first release lacks this file. Its version number does not tell it from later builds. */
+export const NODE_PACKAGES_FILE = "node-packages";
+
 const INSTALLER = new URL("../../programs/install.sh", import.meta.url);
 const LAUNCHER = new URL("../../programs/sagong.sh", import.meta.url);
 const PROGRAMS = ["sagong", "node", "install.sh"];
@@ -75,6 +79,7 @@ export async function writeArchive({
     const licence = join(program.packageDir, "LICENSE"); // The workspaces of a clone have none.
     if (existsSync(licence)) files.set("LICENSE", licence);
     copyFiles(files, join(staging, name));
+    writeFileSync(join(staging, name, NODE_PACKAGES_FILE), node.packages.join("\n"));
     for (const path of PROGRAMS) chmodSync(join(staging, name, path), 0o755);
     await pack(staging, name, isQuick ? constants.Z_BEST_SPEED : constants.Z_DEFAULT_COMPRESSION);
     renameSync(join(staging, "archive"), archive);

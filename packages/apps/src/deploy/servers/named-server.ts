@@ -7,6 +7,8 @@ export interface NamedServer {
   readonly destination: string;
   /** Address at which the other servers reach this one. */
   readonly address?: string | undefined;
+  /** Name of the dead node whose place it takes. */
+  readonly replaces?: string | undefined;
 }
 
 /** ssh reads a leading dash as a flag, and may pass names to the shell of a ProxyCommand. */

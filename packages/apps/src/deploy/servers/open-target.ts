@@ -19,14 +19,18 @@ import {
   withImpersonation,
 } from "@sagong/client/session";
 import { commandContext } from "@sagong/orchestrator/parts";
+import { findAuthor } from "../release/find-author.js";
+import { withReinstalled, withReplacement } from "./lost-servers.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
 import { type ApiTunnel, openApiTunnel } from "./open-api-tunnel.js";
 import { prepareFailover } from "./prepare-failover.js";
-import { listWarnings, rememberCluster } from "./remember-cluster.js";
+import { provePodPath } from "./prove-path.js";
+import { listWarnings, offerSecurity, rememberCluster } from "./remember-cluster.js";
 import { readServerList, type ServerList, serverListPath } from "./server-list.js";
 import { ServerPool } from "./server-pool.js";
 import type { SetUpChoice } from "./set-up-servers.js";
-import { surveyServers } from "./survey-servers.js";
+import { setAdmission } from "./start-machine.js";
+import { type Survey, type SurveyContext, surveyServers } from "./survey-servers.js";
 
 export interface TargetChoice extends SetUpChoice {
   /** Servers from the command line. See `parseNamedServer()`. */
@@ -77,6 +81,10 @@ function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubecon
   const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
   if (hasKubeconfig && named.length > 0)
     throw new CommandError("expected either servers, or --kubeconfig and --context");
+  if (choice.replace !== undefined && named.length !== 1)
+    throw new CommandError(
+      `--replace ${choice.replace}: expected one new server, such as root@HOST, found ${named.length}`,
+    );
   const known = hasKubeconfig ? { servers: [] } : chooseServerList(choice);
   if (named.length > 0 || known.servers.length > 0) return { known, named };
   if (choice.upgradeServers || choice.secure)
@@ -110,9 +118,8 @@ async function openServers(
   const context = { ...commandContext(io), pool };
   try {
     let survey = await surveyServers(known, { named, resumes: mayInstall }, context);
-    if (mayInstall && (survey.added.length > 0 || choice.upgradeServers)) {
-      const { setUpServers } = await import("./set-up-servers.js"); // Most commands install nothing.
-      survey = await setUpServers(survey, choice, context).catch((error: unknown) => {
+    if (mayInstall) {
+      survey = await changeServers(survey, choice, context).catch((error: unknown) => {
         throw withResumeAdvice(error, readServerList(folder, known.environment));
       });
     }
@@ -124,17 +131,49 @@ async function openServers(
     if (mayInstall) await prepareFailover(cluster, io);
     const say = (warning: string): void => io.err(`Warning: ${warning}\n`);
     for (const warning of listWarnings(cluster, list)) say(warning);
+    const offer = mayInstall ? offerSecurity(cluster, list) : undefined;
+    if (offer !== undefined) io.out(`${offer}\n`);
     const isShared = list.environment !== choice.environment;
     const namespace = isShared
       ? undefined
       : (flags.namespace ?? choice.namespace ?? access.namespace);
     const path = await rememberCluster(cluster, list, { folder, namespace, say });
-    const target = await connectThrough({ ssh, access: { ...access, path } }, choice, io);
+    // The history then names the person. A header takes only ASCII.
+    const { author } = await findAuthor(folder, io);
+    const impersonated = { name: encodeURI(author), groups: ["system:masters"] };
+    const target = await connectThrough(
+      { ssh, access: { ...access, path, impersonated } },
+      choice,
+      io,
+    );
     return { ...target, servers: nodes.map(({ name }) => name) };
   } catch (error) {
     await pool.close();
     throw error;
   }
+}
+
+async function changeServers(
+  found: Survey,
+  choice: TargetChoice,
+  context: SurveyContext,
+): Promise<Survey> {
+  const { replace, secure, upgradeServers } = choice;
+  const { cluster, resumed } = found;
+  for (const { destination, address } of resumed) {
+    if (!cluster || address === undefined || address === cluster.address) continue;
+    await setAdmission({ address, isAdmitted: false }, cluster, context.io);
+    // `--secure` may be the cure of a broken path, and proves the new one.
+    if (!secure) await provePodPath(await context.pool.connect(destination), cluster.ssh);
+  }
+  const [named] = choice.servers.map(parseNamedServer);
+  const chosen =
+    replace !== undefined && named ? withReplacement(found, replace, named.destination) : found;
+  const survey = await withReinstalled(chosen, context);
+  const isOptional = found.added.length === 0 && !secure && !upgradeServers;
+  if (isOptional && survey.added.length === 0) return survey;
+  const { setUpServers } = await import("./set-up-servers.js"); // Most commands install nothing.
+  return setUpServers(survey, { ...choice, isOptional }, context);
 }
 
 function withResumeAdvice(error: unknown, list: ServerList): unknown {

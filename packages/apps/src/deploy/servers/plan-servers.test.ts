@@ -6,6 +6,7 @@ import {
   type NewServer,
   planServers,
 } from "./plan-servers.js";
+import { planSetUp, type SetUpRequest } from "./plan-set-up.js";
 import { parseServerFacts } from "./server-facts.js";
 
 /** `lines` override those of a suitable server. */
@@ -55,7 +56,6 @@ describe("planServers()", () => {
   it("suggests a private address if ssh arrives at a public one", () => {
     const first = { ...server(1, "addresses=203.0.113.1 10.0.0.1"), arrivalAddress: "203.0.113.1" };
     expect(planServers([first], undefined).remarks[1]).toContain("root@s1=10.0.0.1");
-    expect(planServers([first], undefined).remarks[2]).toContain("no firewall");
     expect(planServers([{ ...first, address: "10.0.0.1" }], undefined).remarks).toHaveLength(1);
   });
 
@@ -70,10 +70,22 @@ describe("planServers()", () => {
     ["free=0 /usr/local", "the disk of /usr/local is too full: 0 B free, expected 1.0 GB"],
     ["port=0050", "another program listens at port 80"],
     ["data=/srv/node", "another service of Sagong, with data in /srv/node"],
-    ["addresses=10.0.0.2", "sagong node remove s2"],
+    ["addresses=10.0.0.2", "add --replace s2"],
   ])("refuses a server with %j", (line, obstacle) => {
     expect(planServers([server(9, line)], cluster(2)).obstacles).toEqual([
       expect.stringContaining(obstacle),
+    ]);
+  });
+
+  it("gives a dead server's name, address and place to its replacement, but not a ready one's", () => {
+    const added = [{ ...server(2, "hostname=s2"), replaces: "s2" }];
+    const nodes = cluster(5).nodes.map((node) => ({ ...node, isReady: node.name !== "s2" }));
+    expect(planServers(added, { ...cluster(5), nodes })).toMatchObject({
+      servers: [{ name: "s2" }],
+      obstacles: [],
+    });
+    expect(planServers(added, cluster(5)).obstacles).toEqual([
+      expect.stringContaining("s2, which is ready"),
     ]);
   });
 
@@ -88,6 +100,55 @@ describe("planServers()", () => {
       "root@s9: it does not have the address 10.1.1.1, expected one of 10.0.0.9",
       expect.stringContaining("6 servers, expected at most 5"),
     ]);
+  });
+});
+
+describe("planSetUp()", () => {
+  const SECURED = "command=--firewall--encrypt";
+  const archives = { version: "0.1.0", archs: ["x64"], isFirstRelease: false, packages: [] };
+  const first = { ...archives, isFirstRelease: true };
+  const added = [server(9, "optional=libatomic1", "optional=wireguard-tools")];
+  const existing = (line: string) => ({ ...cluster(3), ...server(1, line) });
+  const plan = (request: Partial<SetUpRequest>) =>
+    planSetUp({ cluster: undefined, added, members: [], archives, ...request });
+
+  it.each([
+    ["a new cluster", {}, ["--firewall", "--encrypt"], ["wireguard-tools"]],
+    [
+      "a closed cluster",
+      { cluster: existing(SECURED) },
+      ["--firewall", "--encrypt"],
+      ["wireguard-tools"],
+    ],
+    ["an open cluster", { cluster: existing("release=first") }, [], []],
+    ["the first release's archive", { archives: first }, [], []],
+    [
+      "Node 26",
+      { cluster: existing(""), archives: { ...archives, packages: ["libatomic1"] } },
+      [],
+      ["libatomic1"],
+    ],
+  ])("chooses flags and packages for %s", (_, request, flags, missing) => {
+    expect(plan(request)).toMatchObject({
+      flags,
+      servers: [{ facts: { missing } }],
+      obstacles: [],
+    });
+  });
+
+  it("resumes --secure with the stopped server, and skips the finished one", () => {
+    const states = [`${SECURED}\npid=1`, "pid=1", SECURED];
+    const members = cluster(3).nodes.map((node, at) => ({
+      ...server(at + 1, states[at] ?? ""),
+      node: { ...node, isEncrypted: at === 0 },
+    }));
+    const { upgraded } = plan({ cluster: existing(SECURED), added: [], members, secure: true });
+    expect(upgraded.map(({ node }) => node.name)).toEqual(["s3", "s2"]);
+  });
+
+  it("refuses the first release's archive for --secure, and for a later build of its version", () => {
+    expect(plan({ archives: first, secure: true }).obstacles[0]).toContain("no firewall");
+    expect(plan({ archives: first, cluster: existing("") }).obstacles[0]).toContain("later build");
   });
 });
 

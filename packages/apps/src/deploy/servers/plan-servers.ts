@@ -3,10 +3,14 @@ import { BlockList, isIPv4 } from "node:net";
 import { formatCount, humanBytes, naturalOrder } from "@sagong/base";
 import { hostOf, type NamedServer } from "./named-server.js";
 import type { ServerFacts } from "./server-facts.js";
-import { DATA_DIR, HOME } from "./server-scripts.js";
+import { DATA_DIR } from "./server-scripts.js";
 
-export interface NewServer extends NamedServer {
+export interface InspectedServer {
+  readonly destination: string;
   readonly facts: ServerFacts;
+}
+
+export interface NewServer extends NamedServer, InspectedServer {
   /** The server's address at which ssh arrived. */
   readonly arrivalAddress: string;
 }
@@ -16,6 +20,7 @@ export interface ClusterNode {
   readonly address: string | undefined;
   readonly isReady: boolean;
   readonly isControlPlane: boolean;
+  readonly isEncrypted?: boolean;
   readonly hasHeartbeatTimeout?: boolean;
 }
 
@@ -48,7 +53,7 @@ export function planServers(
   added: readonly NewServer[],
   cluster: ExistingCluster | undefined,
 ): ServerPlan {
-  const nodes = cluster?.nodes ?? [];
+  const nodes = remainingNodes(cluster?.nodes ?? [], added);
   const taken = new Set(nodes.map(({ name }) => name));
   const servers = added.map((server, index): PlannedServer => {
     const name = chooseNodeName(server, taken);
@@ -80,16 +85,26 @@ export function planServers(
   return { servers, obstacles, remarks };
 }
 
+/** The nodes that none of the servers replaces. */
+export function remainingNodes(
+  nodes: readonly ClusterNode[],
+  added: readonly NamedServer[],
+): readonly ClusterNode[] {
+  return nodes.filter(({ name }) => !added.some(({ replaces }) => replaces === name));
+}
+
 export function formatPlannedServer({
   destination,
   name,
   address,
   isFirst,
   facts,
+  replaces,
 }: PlannedServer): string {
   const role = isFirst ? "begin the cluster" : "join the cluster";
   const packages = facts.missing.map((one) => `, ${one}`).join("");
-  return `  ${destination}: install Sagong${packages}; ${role} as ${name}${address === undefined ? "" : ` at ${address}`}`;
+  const removal = replaces === undefined ? "" : `remove the lost server ${replaces} for good; `;
+  return `  ${destination}: install Sagong${packages}; ${removal}${role} as ${name}${address === undefined ? "" : ` at ${address}`}`;
 }
 
 /** Negative if `one` is older. A pre-release is older than its release. */
@@ -102,6 +117,11 @@ export function compareVersions(one: string, other: string): number {
   return naturalOrder(aSuffix, bSuffix);
 }
 
+export function findInstallObstacles({ missing, hasApt }: ServerFacts): readonly string[] {
+  if (missing.length === 0 || hasApt) return [];
+  return [`it has no apt-get; install what Debian has in these packages: ${missing.join(", ")}`];
+}
+
 function findObstacles({ facts, address }: NewServer): readonly string[] {
   if (facts.system !== "Linux") return [`its system is ${facts.system}, expected Linux`];
   const found: string[] = [];
@@ -111,10 +131,7 @@ function findObstacles({ facts, address }: NewServer): readonly string[] {
     found.push(
       "it does not run systemd, which starts Sagong at boot; without it, run `sagong init` or `sagong join` yourself, and deploy with --kubeconfig",
     );
-  if (facts.missing.length > 0 && !facts.hasApt)
-    found.push(
-      `it has no apt-get; install what Debian has in these packages: ${facts.missing.join(", ")}`,
-    );
+  found.push(...findInstallObstacles(facts));
   const disk = facts.disks.find(({ freeBytes }) => freeBytes < FREE_BYTES_MIN);
   if (disk) {
     found.push(
@@ -145,17 +162,18 @@ function findConflicts(
   const { identity, addresses } = server.facts;
   const twin = added.find(({ facts }) => facts.identity === identity);
   if (twin && twin !== server) return [`it is the same machine as ${twin.destination}`];
-  const former = cluster?.nodes.find(
+  const nodes = cluster?.nodes ?? [];
+  if (nodes.some(({ name, isReady }) => name === server.replaces && isReady))
+    return [
+      `it cannot replace ${server.replaces}, which is ready; expected a dead server. The cluster needs up to a minute to notice a loss`,
+    ];
+  const former = remainingNodes(nodes, added).find(
     ({ address }) => address !== undefined && addresses.includes(address),
   );
-  if (!cluster || !former) return [];
+  if (!former) return [];
   return [
-    `it has the address of the server ${former.name}, but not its data. To replace that server, first type on ${cluster.destination}, as root: ${removalCommand(former.name)}`,
+    `it has the address of the server ${former.name}, but not its data. To replace that server, add --replace ${former.name}`,
   ];
-}
-
-export function removalCommand(name: string): string {
-  return `cd ${HOME} && sagong node remove ${name}`;
 }
 
 /** Prefers the host name. Rented servers often share one, such as `debian`. */
@@ -198,12 +216,8 @@ function suggestPrivateAddress({ destination, address, facts }: PlannedServer): 
     ranges.addSubnet(range, bits);
   if (address !== undefined && ranges.check(address)) return [];
   const own = facts.addresses.find((one) => ranges.check(one));
-  const advice =
-    own === undefined
-      ? ""
-      : ` If they share a private network, name its address: ${destination}=${own}`;
+  if (own === undefined) return [];
   return [
-    `Servers may reach each other over the internet, and traffic between pods is not encrypted.${advice}`,
-    "Sagong sets up no firewall. Open only ports 22, 80 and 443 to everyone: the cluster's DNS, metrics and tunnel for pods have no authentication.",
+    `Servers may reach each other over the internet. If they share a private network, name its address: ${destination}=${own}`,
   ];
 }

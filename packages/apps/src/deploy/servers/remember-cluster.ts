@@ -4,9 +4,15 @@ import { hostAndPort, SAGONG_VERSION } from "@sagong/base";
 import { type KubeconfigFile, renewKubeconfig } from "@sagong/client/pki";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { API_PORT } from "./open-api-tunnel.js";
-import { compareVersions, removalCommand } from "./plan-servers.js";
+import { compareVersions } from "./plan-servers.js";
 import { API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.js";
-import { makeDeployFolder, type ServerList, writeServerList } from "./server-list.js";
+import { SECURE_FLAGS, secureFlagsOf } from "./server-facts.js";
+import {
+  environmentFlag,
+  makeDeployFolder,
+  type ServerList,
+  writeServerList,
+} from "./server-list.js";
 
 interface RememberOptions {
   readonly folder: string;
@@ -43,9 +49,19 @@ export function adminKubeconfig(access: Kubeconfig): Omit<KubeconfigFile, "serve
   return { tlsServerName: API_SERVER_NAME, ca, user: "kubernetes-admin", pair: { cert, key } };
 }
 
+/** Undefined if the servers have the firewall and encryption. */
+export function offerSecurity(
+  { facts, nodes }: ReachedCluster,
+  list: ServerList,
+): string | undefined {
+  const isEncrypted = nodes.every((node) => node.isEncrypted || !node.isControlPlane);
+  if (isEncrypted && secureFlagsOf(facts).length === SECURE_FLAGS.length) return undefined;
+  return `The servers lack Sagong's firewall or encryption. To close the ports of the API, the store, the node agent, DNS, metrics and the pods' tunnel to strangers, and to encrypt traffic between pods: sagong deploy --secure${environmentFlag(list)}`;
+}
+
 export function listWarnings(
   { destination, nodes, facts }: Pick<ReachedCluster, "destination" | "nodes" | "facts">,
-  { servers }: ServerList,
+  list: ServerList,
 ): readonly string[] {
   const { version = SAGONG_VERSION, serviceFlags = "" } = facts;
   const order = compareVersions(version, SAGONG_VERSION);
@@ -59,11 +75,12 @@ export function listWarnings(
   return [
     ...nodes
       .filter(({ isReady }) => !isReady)
-      .map(
-        ({ name }) =>
-          `the server ${name} is not ready. If it is lost for good, type on ${destination}, as root: ${removalCommand(name)}`,
+      .map(({ name, isControlPlane }) =>
+        isControlPlane
+          ? `the server ${name} is not ready. If it is lost for good, replace it: sagong deploy --replace ${name} root@HOST${environmentFlag(list)}`
+          : `the node ${name} is not ready`,
       ),
-    ...servers
+    ...list.servers
       .filter(({ name }) => name !== undefined && !nodes.some((node) => node.name === name))
       .map(
         (server) =>

@@ -1,13 +1,15 @@
 /** The release archive for servers: made from the running program, or named with `--archive`. */
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { errorText, SAGONG_VERSION } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
 import {
   type ArchiveNode,
   findOwnProgram,
   inspectNode,
+  NODE_PACKAGES_FILE,
   writeArchive,
 } from "@sagong/orchestrator/archive";
 
@@ -20,6 +22,10 @@ export interface ArchiveChoice {
 
 export interface ServerArchives {
   readonly version: string;
+  /** The first release lacks `--firewall`, `--encrypt` and `upgrade --service`. */
+  readonly isFirstRelease: boolean;
+  /** Debian's packages that its Node needs. */
+  readonly packages: readonly string[];
   /** The processors for which there is an archive. */
   readonly archs: readonly string[];
   /** Resolves with the paths of the archive, its checksums and the installer. */
@@ -47,6 +53,8 @@ export function chooseArchives({ archive, serverNode }: ArchiveChoice): ServerAr
   let written: Promise<string> | undefined;
   return {
     version: SAGONG_VERSION,
+    isFirstRelease: false,
+    packages: node.packages,
     archs: [node.arch],
     files: async () => {
       folder ??= mkdtempSync(join(tmpdir(), "sagong-archive-"));
@@ -75,13 +83,26 @@ function findArchives(path: string): ServerArchives {
     throw refusal(`expected one version, found ${[version, ...others].join(", ")}`);
   const lacking = COMPANIONS.find((name) => !existsSync(join(folder, name)));
   if (lacking !== undefined) throw refusal(`expected ${lacking} beside the archive`);
+  const packages = found.map(({ name }) => readNodePackages(join(folder, name)));
   return {
     version,
+    isFirstRelease: packages.includes(undefined),
+    packages: packages.flatMap((names) => names ?? []),
     archs: found.map(({ arch }) => arch),
     files: (arch) =>
       Promise.resolve(withCompanions(join(folder, `sagong-${version}-linux-${arch}.tar.gz`))),
     close: () => {},
   };
+}
+
+/** Undefined if the archive lacks the file. The installer refuses a damaged archive. */
+function readNodePackages(archive: string): readonly string[] | undefined {
+  const file = `${basename(archive, ".tar.gz")}/${NODE_PACKAGES_FILE}`;
+  const { error, status, stdout } = spawnSync("tar", ["-xzOf", resolve(archive), file], {
+    encoding: "utf8",
+  });
+  if (error) throw new CommandError(`cannot read ${archive} with tar: ${error.message}`);
+  return status === 0 ? (stdout.match(/\S+/g) ?? []) : undefined;
 }
 
 function withCompanions(archive: string): readonly string[] {

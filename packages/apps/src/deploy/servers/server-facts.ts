@@ -14,13 +14,18 @@ export interface ServerFacts {
   readonly hasApt: boolean;
   /** Debian's names of the packages that the server lacks. */
   readonly missing: readonly string[];
+  /** Missing packages that only encryption or some builds of Node need. */
+  readonly optional: readonly string[];
+  readonly memoryBytes: number | undefined;
   readonly disks: readonly { readonly folder: string; readonly freeBytes: number }[];
   /** TCP ports at which programs listen. */
   readonly ports: readonly number[];
   /** Version of the installed Sagong. */
   readonly version: string | undefined;
+  /** See `ServerArchives`. */
+  readonly isFirstRelease: boolean;
   readonly dataDir: string;
-  /** The service's flags about public ports and host processes. Undefined without a service. */
+  /** The service's flags about ports, encryption and host processes. Undefined without a service. */
   readonly serviceFlags: string | undefined;
   readonly isRunning: boolean;
   /** Undefined if the server has no data of a control plane. */
@@ -34,6 +39,8 @@ export interface ServerMachine {
   readonly hasStarted: boolean;
   readonly access: Kubeconfig | undefined;
 }
+
+export const SECURE_FLAGS: readonly string[] = ["--firewall", "--encrypt"];
 
 const PROCESSORS: Readonly<Record<string, string>> = { x86_64: "x64", aarch64: "arm64" };
 
@@ -55,17 +62,24 @@ export function parseServerFacts(output: string): ServerFacts {
     hasSystemd: one("systemd") === "yes",
     hasApt: one("apt") === "yes",
     missing: all("missing"),
+    optional: all("optional"),
+    memoryBytes: Number(one("memory")) * 1024 || undefined,
     disks: all("free").flatMap((line) => {
       const [, kib, folder] = /^(-?\d+) (.+)/.exec(line) ?? [];
       return folder === undefined ? [] : [{ folder, freeBytes: Number(kib) * 1024 }];
     }),
     ports: all("port").map((hex) => Number.parseInt(hex, 16)),
     version: /^sagong (\S+)/.exec(one("version") ?? "")?.[1],
+    isFirstRelease: one("release") === "first",
     dataDir: one("data") ?? "",
     serviceFlags: one("command"),
     isRunning: Number(one("pid")) > 0,
     machine: parseMachine(one("record"), one("kubeconfig")),
   };
+}
+
+export function secureFlagsOf({ serviceFlags }: ServerFacts): readonly string[] {
+  return SECURE_FLAGS.filter((flag) => serviceFlags?.includes(flag));
 }
 
 function parseMachine(

@@ -21,6 +21,10 @@ describe("the list of servers", () => {
     expect(() => readServerList(project)).toThrow(/servers.json: server "-v": expected user@host/);
   });
 
+  it.each(["../other", "kubeconfig", ""])("refuses the environment %j", (name) => {
+    expect(() => readServerList(tmpdir(), name)).toThrow(`--environment is "${name}"`);
+  });
+
   it("has one destination for each node", () => {
     const list = { servers: [{ destination: "root@a", name: "a" }, { destination: "b" }] };
     expect(withServer(list, { destination: "deploy@a", name: "a" }).servers).toEqual([

@@ -33,6 +33,11 @@ export function serverListPath({ environment = "" }: Pick<ServerList, "environme
   return join(DEPLOY_FOLDER, environment, "servers.json");
 }
 
+/** The flag that a suggested command needs to reach these servers. It begins with a space. */
+export function environmentFlag({ environment }: ServerList): string {
+  return environment === undefined ? "" : ` --environment ${environment}`;
+}
+
 /** Returns an empty list if the project or the environment has none. Throws `CommandError`. */
 export function readServerList(project: string, environment?: string): ServerList {
   if (environment !== undefined && !ENVIRONMENT_NAME.test(environment))
@@ -85,12 +90,16 @@ function parseServerList(value: unknown): ServerList {
   return {
     caHash: textOf(caHash),
     servers: servers.map((entry: unknown) => {
-      const { destination, address, name } = isRecord(entry) ? entry : {};
+      const { destination, address, name, replaces } = isRecord(entry) ? entry : {};
       const words = [
         textOf(destination) ?? "",
         ...(address === undefined ? [] : [textOf(address)]),
       ];
-      return { ...parseNamedServer(words.join("=")), name: textOf(name) };
+      return {
+        ...parseNamedServer(words.join("=")),
+        name: textOf(name),
+        replaces: textOf(replaces),
+      };
     }),
   };
 }

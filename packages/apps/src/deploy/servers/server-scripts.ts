@@ -2,7 +2,9 @@
  * The shell scripts that run on servers, as root. Pure. Each can be repeated after an interruption at
  * any point. Before the packages are installed, they use only what the smallest Debian has.
  */
+import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { quoteIfNeeded, shellQuoted } from "@sagong/base";
+import { NODE_PACKAGES_FILE } from "@sagong/orchestrator/archive";
 import { SERVICE } from "@sagong/orchestrator/service";
 
 /** Working folder of the service. Commands for operators are typed here. */
@@ -12,9 +14,12 @@ export const UPLOAD_DIR: string = `${HOME}/upload`;
 export const TOKEN_FILE: string = `${HOME}/join-token`;
 
 const UNIT = `/etc/systemd/system/${SERVICE}`;
+const PROGRAM_DIR = "/usr/local/lib/sagong/current";
 const READY_SECONDS = 300;
 const APT_LOCK_SECONDS = 300;
-const CONNECT_MS = 5_000;
+/** Includes the time in which a firewall admits a new server. */
+const CONNECT_MS = 12_000;
+const DATAGRAMS_MS = 15_000;
 
 /** Debian package → a test whether the server has its content. */
 const PACKAGES: Readonly<Record<string, string>> = {
@@ -33,6 +38,13 @@ const PACKAGES: Readonly<Record<string, string>> = {
   restic: "has restic",
   runc: "has runc",
   tar: "has tar",
+};
+const OPTIONAL_PACKAGES: Readonly<Record<string, string>> = {
+  libatomic1: "ldconfig -p | grep -qF libatomic.so.1",
+  // Debian 12 names the program `wireguard`.
+  "wireguard-go":
+    "[ -d /sys/module/wireguard ] || modprobe -nq wireguard || has wireguard-go || has wireguard",
+  "wireguard-tools": "has wg",
 };
 
 export const COMMON: string = `export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
@@ -60,15 +72,16 @@ echo "boot=$(cat /proc/sys/kernel/random/boot_id)"
 echo "addresses=$(hostname -I 2>/dev/null)"
 [ ! -d /run/systemd/system ] || echo systemd=yes
 ! has apt-get || echo apt=yes
-${Object.entries(PACKAGES)
-  .map(([name, test]) => `${test} || echo missing=${name}`)
-  .join("\n")}
+${reportPackages("missing", PACKAGES)}
+${reportPackages("optional", OPTIONAL_PACKAGES)}
+sed -n 's/^MemTotal: *\\([0-9]*\\).*/memory=\\1/p' /proc/meminfo
 for folder in /usr/local /var/lib; do echo "free=$(free_kib $folder) $folder"; done
 sed -n 's/^ *[0-9]*: [0-9A-F]*:\\([0-9A-F]*\\) [0-9A-F:]* 0A .*/port=\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || true
-sed -n 's/^  "version": "\\(.*\\)",$/version=sagong \\1/p' /usr/local/lib/sagong/current/package.json 2>/dev/null ||
+sed -n 's/^  "version": "\\(.*\\)",$/version=sagong \\1/p' ${PROGRAM_DIR}/package.json 2>/dev/null ||
   ! has sagong || echo "version=$(sagong --version)"
+[ -e ${PROGRAM_DIR}/${NODE_PACKAGES_FILE} ] || echo release=first
 echo "data=$data"
-[ ! -s ${UNIT} ] || echo "command=$(sed -n 's/^ExecStart=//p' ${UNIT} | tr ' ' '\\n' | grep -e -public-ports -e -host-processes -e '^"never"' | tr -d '"\\n')"
+[ ! -s ${UNIT} ] || echo "command=$(sed -n 's/^ExecStart=//p' ${UNIT} | tr ' ' '\\n' | grep -e -public-ports -e -host-processes -e '-firewall"*$' -e '-encrypt"*$' -e '^"never"' | tr -d '"\\n')"
 [ ! -s "$data/cluster.json" ] || echo "record=$(cat "$data/cluster.json")"
 [ ! -s "$data/kubeconfig" ] || echo "kubeconfig=$(base64 <"$data/kubeconfig" | tr -d '\\n')"
 echo "pid=$(main_pid)"`;
@@ -90,14 +103,27 @@ rm -f ${TOKEN_FILE}`;
 
 /** The output goes to a variable, so that a cut connection does not end dpkg. */
 export function installPackagesScript(packages: readonly string[]): string {
-  const apt = `apt-get --quiet --yes -o DPkg::Lock::Timeout=${APT_LOCK_SECONDS}`;
+  const checkWireGuard = `apt-cache show wireguard-go 2>/dev/null | grep -q . ||
+  fail "its kernel has no WireGuard, and apt has no wireguard-go. Boot the distribution's kernel, or install wireguard-go; Debian 11 has it in bullseye-backports"`;
   return `${COMMON}export DEBIAN_FRONTEND=noninteractive
-output=$({
-  # dpkg fails while another program installs. apt waits for that program, and reports other faults.
-  dpkg --configure --pending || true
-  ${apt} update || true # Lists that it cannot renew may still have the packages.
-  ${apt} install --fix-broken --no-remove --no-install-recommends ${packages.map(quoteIfNeeded).join(" ")}
-} 2>&1) || { printf '%s\\n' "$output" | tail -n 8 >&2; exit 1; }`;
+end=$(($(date +%s) + ${APT_LOCK_SECONDS}))
+# apt waits only for the lock of dpkg. On a new server, cloud-init also holds those of lists and downloads.
+run_apt() {
+  until output=$(apt-get --quiet --yes -o DPkg::Lock::Timeout=${APT_LOCK_SECONDS} "$@" 2>&1); do
+    case $output in *"E: Could not get lock"*) ;; *) return 1 ;; esac
+    [ "$(date +%s)" -lt "$end" ] || return 1
+    sleep 1
+  done
+}
+errors() { printf '%s\\n' "$output" | sed -nE '/^dpkg: error/{N;p;}; s/^(E: |W: (Failed))/\\2/p' | head -n "$1" | grep .; }
+fail() { printf '%s\\n' "$stale" "$1" >&2; exit 1; }
+# dpkg fails while another program installs. apt waits for that program, and reports other faults.
+output=$(dpkg --configure --pending 2>&1) || true
+run_apt update || true # Lists that it cannot renew may still have the packages.
+stale=$(errors 1) || true
+${packages.includes("wireguard-go") ? checkWireGuard : ""}
+run_apt install --fix-broken --no-remove --no-install-recommends ${packages.map(quoteIfNeeded).join(" ")} ||
+  fail "$(errors 4 || printf '%s\\n' "$output" | tail -n 8)"`;
 }
 
 export const PREPARE_UPLOAD: string = `${COMMON}rm -rf ${UPLOAD_DIR} && mkdir -p ${UPLOAD_DIR}`;
@@ -132,14 +158,43 @@ for (const port of ports) {
   socket.on("connect", () => tell(socket.localAddress));
   socket.on("timeout", () => tell("ETIMEDOUT")).on("error", ({ code }) => tell(code));
 }`;
-  return `${COMMON}node=/usr/local/lib/sagong/current/node
-[ -x $node ] || node=node
-$node -e ${shellQuoted(program)} ${[address, ...ports.map(String)].map(quoteIfNeeded).join(" ")}`;
+  return nodeScript(program, [address, ...ports.map(String)]);
 }
 
-/** An older version may be unable to read what the new one writes, so this saves the store first. */
-export const UPGRADE: string = `${COMMON}
-output=$({
-  sagong backup save "${HOME}/before-upgrade-$(date +%Y%m%d-%H%M%S).backup" --data-dir "$data" &&
-    sagong upgrade --data-dir "$data"
-} 2>&1) || { printf '%s\\n' "$output" >&2; exit 1; }`;
+/** Prints the route to an address, with this server's address after `src`. */
+export function routeScript(address: string): string {
+  return `${COMMON}ip route get ${quoteIfNeeded(address)}`;
+}
+
+/** Runs on several servers at once. Prints `silent=ADDRESS` for each peer whose datagrams are lost. */
+export function datagramScript(own: string, peers: readonly string[]): string {
+  const program = `const [own, ...peers] = process.argv.slice(1);
+const silent = new Set(peers);
+const open = () => dgram.createSocket(own.includes(":") ? "udp6" : "udp4");
+const end = () => (silent.forEach((peer) => fs.writeSync(1, "\\nsilent=" + peer)), process.exit());
+open().on("message", (peer) => {
+  if (silent.delete(String(peer)) && silent.size === 0) setTimeout(end, 1000);
+}).bind(${WIREGUARD_PORT});
+const sender = open();
+setInterval(() => peers.forEach((peer) => sender.send(own, ${WIREGUARD_PORT}, peer)), 100);
+setTimeout(end, ${DATAGRAMS_MS});`;
+  return nodeScript(program, [own, ...peers]);
+}
+
+/** Runs a command for operators. The output goes to a variable, so that a cut connection does not end it. */
+export function operatorScript(words: readonly string[]): string {
+  const place = words.includes("--service") ? "" : '--data-dir "$data"'; // The unit names the folder.
+  return `${COMMON}output=$(sagong ${words.map(quoteIfNeeded).join(" ")} ${place} 2>&1) ||
+  { printf '%s\\n' "$output" >&2; exit 1; }`;
+}
+
+function nodeScript(program: string, args: readonly string[]): string {
+  return `${COMMON}PATH=${PROGRAM_DIR}:$PATH
+node -e ${shellQuoted(program)} ${args.map(quoteIfNeeded).join(" ")}`;
+}
+
+function reportPackages(field: string, tests: Readonly<Record<string, string>>): string {
+  return Object.entries(tests)
+    .map(([name, test]) => `${test} || echo ${field}=${name}`)
+    .join("\n");
+}

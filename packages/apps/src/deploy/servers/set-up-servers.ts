@@ -1,30 +1,25 @@
 /**
- * Installs, joins and upgrades servers: plan ▶ question ▶ install all ▶ upgrade ▶ start one after another.
+ * Installs, replaces, upgrades and joins servers:
+ *
+ *   plan ▶ question ▶ install all ▶ remove lost servers ▶ upgrade ▶ start one after another.
  *
  * The list is saved before the first change and after each start. The next command reads everything
  * else from the servers, and so continues after an interruption.
  */
+import { PERSISTENT_VOLUMES } from "@sagong/api";
+import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { askYesOrNo, canAsk } from "@sagong/base/terminal";
-import { CommandError, throwAll } from "@sagong/client/session";
-import { installServer } from "./install-server.js";
-import {
-  compareVersions,
-  formatPlannedServer,
-  type PlannedServer,
-  planServers,
-} from "./plan-servers.js";
+import { CommandError, CommandErrors, errorLine, throwAll } from "@sagong/client/session";
+import { installServers } from "./install-servers.js";
+import { describeLostVolumes } from "./lost-servers.js";
+import { planSetUp, type SetUpPlan } from "./plan-set-up.js";
 import { listNodes, reachCluster, type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
-import {
-  ARCHIVE_ADVICE,
-  type ArchiveChoice,
-  chooseArchives,
-  type ServerArchives,
-} from "./server-archive.js";
-import type { ServerFacts } from "./server-facts.js";
+import { type ArchiveChoice, chooseArchives } from "./server-archive.js";
 import { type ServerList, withServer, writeServerList } from "./server-list.js";
-import { UPGRADE } from "./server-scripts.js";
-import { initMachine, joinMachine } from "./start-machine.js";
+import { operatorScript } from "./server-scripts.js";
+import { initMachine, joinMachine, type StartedServer } from "./start-machine.js";
 import type { Survey, SurveyContext } from "./survey-servers.js";
+import { inspectMembers, upgradeServers } from "./upgrade-servers.js";
 
 export interface SetUpChoice extends ArchiveChoice {
   /** Absolute path of the project's folder. */
@@ -41,143 +36,102 @@ export interface SetUpChoice extends ArchiveChoice {
   readonly environment?: string | undefined;
 }
 
-interface InspectedServer {
-  readonly destination: string;
-  readonly facts: ServerFacts;
-}
-
+/** With `isOptional`, a plan that is impossible or declined is only a warning. */
 export async function setUpServers(
   survey: Survey,
-  choice: SetUpChoice,
+  choice: SetUpChoice & { readonly isOptional: boolean },
   context: SurveyContext,
 ): Promise<Survey> {
   const { pool, progress } = context;
-  const upgraded = choice.upgradeServers ? await inspectMembers(survey, context) : [];
-  const archives = chooseArchives(choice);
-  try {
-    const servers = await agreeOnPlan({ survey, upgraded, archives, yes: choice.yes }, context);
-    const list = servers.reduce(
-      (all, { destination, address }) => withServer(all, { destination, address }),
-      survey.list,
-    );
-    await writeServerList(choice.folder, list);
-    const all = [...upgraded, ...servers];
-    await progress.step(
-      `Installing on ${all.map((one) => one.destination).join(", ")}`,
-      async () => {
-        const results = await Promise.allSettled(
-          all.map(async ({ destination, facts }) =>
-            installServer(await pool.connect(destination), facts, archives),
-          ),
-        );
-        throwAll([
-          ...new Set(
-            results.flatMap((one): unknown[] => (one.status === "rejected" ? [one.reason] : [])),
-          ),
-        ]);
-      },
-    );
-    let { cluster } = survey;
-    if (cluster && upgraded.length > 0) cluster = await restartComponents(cluster, context);
-    return await startMachines(servers, { folder: choice.folder, cluster, list }, context);
-  } finally {
-    archives.close();
-  }
-}
-
-async function inspectMembers(
-  { cluster, list }: Survey,
-  { pool }: SurveyContext,
-): Promise<readonly InspectedServer[]> {
-  const members: InspectedServer[] = [];
-  for (const { name } of cluster?.nodes.filter((node) => node.isControlPlane) ?? []) {
-    const destination = list.servers.find((server) => server.name === name)?.destination;
-    if (destination === undefined)
-      throw new CommandError(
-        `--upgrade-servers: expected all servers; name the server ${name}, too`,
-      );
-    members.push({ destination, facts: await pool.inspect(destination) });
-  }
-  return members;
-}
-
-interface Offer {
-  readonly survey: Survey;
-  readonly upgraded: readonly InspectedServer[];
-  readonly archives: ServerArchives;
-  readonly yes: boolean;
-}
-
-async function agreeOnPlan(offer: Offer, { io }: SurveyContext): Promise<readonly PlannedServer[]> {
-  const { survey, upgraded, archives } = offer;
-  const { servers, remarks, obstacles } = planServers(survey.added, survey.cluster);
-  throwAll(
-    (obstacles.length > 0 ? obstacles : findArchiveObstacles(offer)).map(
-      (text) => new CommandError(text),
-    ),
-  );
-  const lines = [
-    "Servers:",
-    ...upgraded.map(
-      ({ destination, facts }) =>
-        `  ${destination}: upgrade Sagong from ${facts.version} to ${archives.version}`,
-    ),
-    ...servers.map(formatPlannedServer),
-    ...(servers.length > 0 ? remarks : []),
-  ];
-  io.out(`${lines.join("\n")}\n`);
-  if (offer.yes) return servers;
-  if (!canAsk(io))
-    throw new CommandError("no server was changed: expected --yes, or a terminal for the question");
-  if (!(await askYesOrNo("Change these servers?", io)))
-    throw new CommandError("no server was changed");
-  return servers;
-}
-
-function findArchiveObstacles({ survey, upgraded, archives }: Offer): readonly string[] {
-  const { version, archs } = archives;
-  const foreign = [...upgraded, ...survey.added]
-    .filter(({ facts }) => !archs.includes(facts.arch))
-    .map(
-      ({ destination, facts }) =>
-        `${destination}: its processor is ${facts.arch}, and the archive is for ${archs.join(", ")}. ${ARCHIVE_ADVICE}`,
-    );
-  const members = upgraded.length > 0 || !survey.cluster ? upgraded : [survey.cluster];
-  const mixed = members.flatMap(({ destination, facts: { version: own = version } }) => {
-    const order = compareVersions(own, version);
-    if (order > 0)
-      return [
-        `${destination} has Sagong ${own}, which is newer than ${version}; install ${own} here`,
-      ];
-    if (order === 0 || upgraded.length > 0) return [];
-    return [
-      `${destination} has Sagong ${own}, and a new server would get ${version}; add --upgrade-servers`,
-    ];
+  const agreed = await agreeOnPlan(survey, choice, context).catch((error: unknown) => {
+    const isRefusal = error instanceof CommandError || error instanceof CommandErrors;
+    if (!choice.isOptional || !isRefusal) throw error;
+    progress.say(errorLine(error, "Warning: "));
   });
-  return [...foreign, ...mixed];
+  if (!agreed) return survey;
+  const { request, plan, losses } = agreed;
+  const { servers, upgraded } = plan;
+  let { cluster, list } = survey;
+  for (const { destination, address, replaces } of servers)
+    list = withServer(list, { destination, address, replaces });
+  await writeServerList(choice.folder, list);
+  const all = [...upgraded, ...servers];
+  await progress.step(`Installing on ${all.map((one) => one.destination).join(", ")}`, () =>
+    installServers(all, request.archives, pool).finally(() => request.archives.close()),
+  );
+  for (const name of servers.flatMap(({ replaces }) => replaces ?? [])) {
+    if (cluster) await removeLostServer(name, cluster, context);
+    list = { ...list, servers: list.servers.filter((server) => server.name !== name) };
+  }
+  if (cluster && upgraded.length > 0) {
+    await upgradeServers(upgraded, { ...request, cluster }, context);
+    cluster = { ...cluster, facts: await pool.inspect(cluster.destination) };
+  }
+  const started = await startMachines(plan, { folder: choice.folder, cluster, list }, context);
+  for (const loss of losses) progress.say(loss);
+  return { ...survey, ...started, added: [] };
 }
 
-async function restartComponents(
-  cluster: ReachedCluster,
-  { pool, progress }: SurveyContext,
-): Promise<ReachedCluster> {
-  await progress.step("Restarting the components of one server after another", () =>
-    cluster.ssh.runScript("upgrade", UPGRADE, { changes: true }),
+/** Resolves with undefined if there is nothing to do. */
+async function agreeOnPlan(survey: Survey, choice: SetUpChoice, context: SurveyContext) {
+  const { io } = context;
+  const members =
+    choice.upgradeServers || choice.secure ? await inspectMembers(survey, context) : [];
+  const request = { ...survey, ...choice, members, archives: chooseArchives(choice) };
+  const plan = planSetUp(request);
+  if (plan.servers.length === 0 && plan.upgraded.length === 0) {
+    io.out("The servers already have the firewall and encryption.\n");
+    return undefined;
+  }
+  throwAll(plan.obstacles.map((text) => new CommandError(text)));
+  const losses = await listLosses(survey, context);
+  io.out(`${["Servers:", ...plan.lines, ...losses].join("\n")}\n`);
+  if (!choice.yes && !canAsk(io))
+    throw new CommandError("no server was changed: expected --yes, or a terminal for the question");
+  if (!choice.yes && !(await askYesOrNo("Change these servers?", io)))
+    throw new CommandError("no server was changed");
+  return { request, plan, losses };
+}
+
+async function listLosses(
+  { cluster, added, list }: Survey,
+  { io }: SurveyContext,
+): Promise<readonly string[]> {
+  const lost = added.flatMap(({ replaces }) => replaces ?? []);
+  if (!cluster || lost.length === 0) return [];
+  const { items } = await withAdminCalls(cluster, io, (calls) =>
+    calls.list(PERSISTENT_VOLUMES, {}),
   );
-  return { ...cluster, facts: await pool.inspect(cluster.destination) };
+  const volumes = items as readonly PersistentVolume[]; // The resource determines the type.
+  return lost.flatMap((name) => describeLostVolumes(volumes, name, list));
+}
+
+async function removeLostServer(
+  name: string,
+  cluster: ReachedCluster,
+  { io, progress }: SurveyContext,
+): Promise<void> {
+  const node = (await withAdminCalls(cluster, io, listNodes)).find((one) => one.name === name);
+  if (!node) return; // An interrupted command has removed it.
+  if (node.isReady) throw new CommandError(`${name} is ready again, so it was not replaced`);
+  await progress.step(`Removing ${name}`, () =>
+    cluster.ssh.runScript(`remove ${name}`, operatorScript(["node", "remove", name]), {
+      changes: true,
+    }),
+  );
 }
 
 async function startMachines(
-  servers: readonly PlannedServer[],
+  { servers, flags }: SetUpPlan,
   state: {
     readonly folder: string;
     readonly cluster: ReachedCluster | undefined;
     readonly list: ServerList;
   },
   context: SurveyContext,
-): Promise<Survey> {
+): Promise<Pick<Survey, "cluster" | "list">> {
   let { cluster, list } = state;
-  for (const server of servers) {
+  for (const server of servers.map((one) => ({ ...one, flags }))) {
     const { destination, name } = server;
     const known = cluster;
     if (known)
@@ -192,11 +146,11 @@ async function startMachines(
   }
   if (cluster)
     cluster = { ...cluster, nodes: await withAdminCalls(cluster, context.io, listNodes) };
-  return { cluster, list, added: [] };
+  return { cluster, list };
 }
 
 async function beginCluster(
-  server: PlannedServer,
+  server: StartedServer,
   context: SurveyContext,
 ): Promise<ReachedCluster> {
   await initMachine(await context.pool.connect(server.destination), server);

@@ -23,6 +23,18 @@ export class SshError extends CommandError {
   override readonly name: string = "SshError";
 }
 
+/** A command has failed on a server. */
+export class ScriptError extends CommandError {
+  readonly destination: string;
+  readonly problem: string;
+
+  constructor(destination: string, problem: string) {
+    super(`${destination}: ${problem}`);
+    this.destination = destination;
+    this.problem = problem;
+  }
+}
+
 const MASTER_SETTINGS = [
   "ControlMaster=yes",
   "ControlPersist=no",
@@ -90,10 +102,7 @@ export class SshConnection {
     await connection.close();
     io.signal.throwIfAborted();
     const said = lastLines(connection.#err() + connection.#out(), SHOWN_LINES_MAX);
-    const advice = said.includes("Host key verification failed")
-      ? `\nCheck the server's key with: ssh ${destination}`
-      : "";
-    throw new SshError(`cannot connect to ${destination}: ${said}${advice}`);
+    throw new SshError(`cannot connect to ${destination}: ${explainRefusal(said, destination)}`);
   }
 
   /** Aborted with an `SshError` when the connection is cut. */
@@ -186,8 +195,20 @@ export class SshConnection {
     const advice = /\bsudo: |sudoers/.test(said)
       ? "\nExpected root, or a user whose sudo needs no password."
       : "";
-    throw new CommandError(`${this.destination}: cannot ${action}: ${said}${advice}`);
+    throw new ScriptError(this.destination, `cannot ${action}: ${said}${advice}`);
   }
+}
+
+/** Adds the cure to the words of ssh. Only the user can decide to trust a key. */
+function explainRefusal(said: string, destination: string): string {
+  if (!said.includes("Host key verification failed")) return said;
+  const host = /host key for (\S+) has changed and/i.exec(said)?.[1];
+  const file = /Offending \S+ key in (.+):\d+$/m.exec(said)?.[1];
+  if (host === undefined || file === undefined)
+    return `${said}\nCheck the server's key with: ssh ${destination}`;
+  return `its host key has changed. Either the server was reinstalled, or somebody intercepts the connection.
+If you reinstalled it, remove the old key: ssh-keygen -f ${quoteIfNeeded(file)} -R ${quoteIfNeeded(host)}
+Then run \`ssh ${destination}\`, compare the fingerprint with that in your provider's console, and repeat this command`;
 }
 
 /** Resolves with undefined if the signal comes first. Leaves no listener behind. */

@@ -25,6 +25,10 @@ export interface Survey {
   /** The known members, and servers whose installation has begun. */
   readonly list: ServerList;
   readonly added: readonly NewServer[];
+  /** Servers that have joined, but whose command did not get to its end. */
+  readonly resumed: readonly ListedServer[];
+  /** The problems that the survey has reported as warnings. */
+  readonly problems: readonly string[];
 }
 
 export type SurveyContext = ServerContext & CommandContext;
@@ -61,7 +65,7 @@ export async function surveyServers(
   const problems = [...new Set([...first.problems, ...second.problems, ...unreachable.values()])];
   if (!cluster) {
     if (problems.length > 0 || known.caHash !== undefined) throw noAnswerError(problems, known);
-    return { cluster, list: known, added };
+    return { cluster, list: known, added, resumed: [], problems };
   }
   const stranger = members.find(({ caHash }) => caHash !== cluster.caHash);
   if (stranger)
@@ -80,7 +84,10 @@ export async function surveyServers(
   // A member may have finished its start during the survey.
   const nodes =
     members.length > 0 ? await withAdminCalls(cluster, context.io, listNodes) : cluster.nodes;
-  return { cluster: { ...cluster, nodes }, list, added };
+  const resumed = members.filter(({ destination }) =>
+    destinationsOf(unfinished).includes(destination),
+  );
+  return { cluster: { ...cluster, nodes }, list, added, resumed, problems };
 }
 
 /** Connects one server after another, because ssh may ask questions. */
@@ -97,14 +104,26 @@ async function sortServers(
     try {
       const ssh = await pool.connect(destination);
       let facts = await pool.inspect(destination);
-      const isUnfinished = destinationsOf(unfinished).includes(destination);
-      if (facts.machine && (isUnfinished || !facts.machine.hasStarted)) {
+      const begun = unfinished.find((server) => server.destination === destination);
+      if (facts.machine && (begun || !facts.machine.hasStarted)) {
         await progress.step(`Waiting for ${destination}`, () => waitForMachine(ssh));
         facts = await pool.inspect(destination);
       }
       if (facts.machine)
-        members.push({ destination, name: facts.machine.name, caHash: caHashOf(facts) });
-      else added.push({ destination, address, facts, arrivalAddress: ssh.arrivalAddress });
+        members.push({
+          destination,
+          name: facts.machine.name,
+          address: facts.machine.address,
+          caHash: caHashOf(facts),
+        });
+      else
+        added.push({
+          destination,
+          address,
+          facts,
+          arrivalAddress: ssh.arrivalAddress,
+          replaces: begun?.replaces,
+        });
     } catch (error) {
       if (!(error instanceof SshError)) throw error;
       unreachable.set(destination, error.message);
