@@ -21,8 +21,8 @@ export function maskSecrets(text: string, secrets: readonly Secret[]): string {
   const masked = text.split("");
   for (const part of new Set(parts)) {
     const prefix = part.slice(0, PREFIX_LENGTH);
-    for (let at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at + 1))
-      for (let i = 0; i < part.length && text[at + i] === part[i]; i++) masked[at + i] = "\0";
+    for (let at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at))
+      for (let i = 0; i < part.length && text[at] === part[i]; i++) masked[at++] = "\0";
   }
   return masked.join("").replaceAll(/\0+/g, "***");
 }

@@ -16,7 +16,7 @@ const TITLES: Readonly<Record<Problem["kind"], string>> = {
 /** Discord refuses more than 2,000 characters. The title needs the rest. */
 const CAUSE_LENGTH_MAX = 1_800;
 /** Limits the work of masking. */
-const MASKED_LENGTH_MAX = 16_000;
+const MASKED_LENGTH_MAX = 4_000;
 const FENCE = "```";
 
 export function messageOf(

@@ -16,6 +16,7 @@ import { sendImages } from "../images/send-images.js";
 import { checkEnvironment } from "../operate/check-environment.js";
 import { checkTarget, type Target } from "../servers/open-target.js";
 import { planAcme } from "./acme-plan.js";
+import { webhookWarnings } from "./check-webhook.js";
 import {
   loadDeployedProject,
   namespaceOf,
@@ -108,6 +109,7 @@ export async function deploy(
   const { objects } = release.content;
   const before = currentRelease(releases)?.content.objects ?? [];
   const acme = await planAcme(interruptible, { choice: acmeChoiceOf(flags), objects, before });
+  for (const warning of await webhookWarnings(interruptible, objects)) session.calls.warn(warning);
   for (const warning of acme.warnings) session.calls.warn(warning);
   const outcome = await offerRelease(session, {
     release,

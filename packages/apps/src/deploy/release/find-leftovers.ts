@@ -1,6 +1,6 @@
 /** Finds the objects that releases have created, but that the project no longer needs. */
 import { type KubeObject, qualifiedResource } from "@sagong/api";
-import { RELEASED_BY } from "@sagong/api/extensions";
+import { isNotifySecret, RELEASED_BY } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { ManifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
@@ -36,6 +36,8 @@ export async function findLeftovers(
       places.set(placeOf(target), target);
       users.set(idOf(target), [...(users.get(idOf(target)) ?? []), release]);
       if (release === current || (isCopy && kept.includes(release))) wanted.add(idOf(target));
+      // The cluster needs the webhook of a failed release to report it.
+      if (release === releases.at(-1) && isNotifySecret(object)) wanted.add(idOf(target));
     }
   }
   const lists = [...places.values()].map(async ({ resource, namespace }) => {

@@ -10,7 +10,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import { RELEASED_BY, WAIT_FOR } from "@sagong/api/extensions";
+import { NOTIFY_SECRET, RELEASED_BY, WAIT_FOR } from "@sagong/api/extensions";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { VirtualClock } from "@sagong/base";
 import { errorLine } from "@sagong/client/session";
@@ -432,4 +432,14 @@ it("a plan has its warnings, even if nothing has changed", async () => {
     ],
   });
   expect(text).toBe("Nothing has changed since release 2.\nWarning: a typo\n");
+});
+
+it("keeps the webhook of a failed first release, until a release has none", async () => {
+  const { run, namespace } = newProject();
+  const find = () => ifFound(cluster.client.get(SECRETS, { namespace, name: NOTIFY_SECRET }));
+  const webhook = testObject("Secret", NOTIFY_SECRET, { stringData: { webhook: "http://a.test" } });
+  expect((await run([...shop({ db: "crashes:1" }), webhook])).outcome).toBe("failed");
+  expect(await find()).toBeDefined();
+  expect((await run(shop())).outcome).toBe("released");
+  expect(await find()).toBeUndefined();
 });
