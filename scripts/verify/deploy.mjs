@@ -6,12 +6,11 @@ import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- deploy [--verbose] [STEP …]
 
-  Deploys PostgreSQL, a migration, an API and nginx to three bare Debian servers, made of namespaces.
-  Then it releases under load, breaks releases and loses servers. Each step prints its figures.
-  Needs Linux, root, \`npm run tools\` and mmdebstrap. Takes about ten minutes.
+  Deploys PostgreSQL, a migration, an API and nginx to bare servers with Debian 11, 12 and 13, made of namespaces.
+  Then it releases under load, breaks releases, restarts and loses servers, and upgrades from the last release.
+  Each step prints its figures. Needs Linux, root and \`npm run tools\`. Takes about half an hour.
 
-  STEP       releases-under-load, one-line, broken-image, wrong-port, failing-migration, cut-connection,
-             one-full-disk, full-disks, switched-off-server or destroyed-database (default: all). first-release always runs
+  STEP       a name from test/deploy/journey/steps.ts (default: all). The first step of its journey always runs
   --verbose  print each command with its output, and each failed request`;
 
 const { flags, words } = readCommandLine(
@@ -23,28 +22,33 @@ prepare();
 await bundleProgram(); // The installed package is a bundle, too. It starts faster than the build.
 // Imported after the build, which creates these modules.
 const { openJourney } = await import("../../test/dist/deploy/journey/open-journey.js");
-const { runStep, STEPS } = await import("../../test/dist/deploy/journey/steps.js");
+const { JOURNEYS, runStep } = await import("../../test/dist/deploy/journey/steps.js");
 const { hasSites } = await import("../../test/dist/deploy/support/site.js");
 const { hasDebianPrograms } = await import("../../test/dist/support/debian-images.js");
 const { findTool } = await import("../../test/dist/support/tools.js");
 
-const unknown = words.find((word) => !Object.hasOwn(STEPS, word));
+const names = JOURNEYS.flatMap(({ steps }) => Object.keys(steps));
+const unknown = words.find((word) => !names.includes(word));
 if (unknown !== undefined)
-  exitWithUsageError(`unknown step ${unknown}, expected one of ${Object.keys(STEPS).join(", ")}`);
+  exitWithUsageError(`unknown step ${unknown}, expected one of ${names.join(", ")}`);
 if (!hasSites() || !hasDebianPrograms() || !findTool("pebble")) process.exit(2);
-const steps = Object.entries(STEPS).filter(
-  ([name], at) => at === 0 || words.length === 0 || words.includes(name),
-);
+const chosen = new Set(words.length === 0 ? names : words);
 
 let isInterrupted = false;
 // The machines are still removed.
 process.once("SIGINT", () => (isInterrupted = true));
-const { journey, close } = await openJourney((line) => flags.verbose && console.log(`  ${line}`));
-let passed = 0;
-for (const [name, step] of steps) {
-  if (isInterrupted) break;
-  if (await runStep(journey, name, step)) passed++;
+const results = [];
+for (const { versions, steps } of JOURNEYS) {
+  if (isInterrupted || !Object.keys(steps).some((name) => chosen.has(name))) continue;
+  const { journey, close } = await openJourney(
+    (line) => flags.verbose && console.log(`  ${line}`),
+    versions,
+  );
+  for (const [at, [name, step]] of Object.entries(steps).entries()) {
+    if (!isInterrupted && (at === 0 || chosen.has(name)))
+      results.push(await runStep(journey, name, step));
+  }
+  await close();
 }
-await close();
-console.log(`${passed} of ${steps.length} steps passed`);
-process.exitCode = passed === steps.length ? 0 : 1;
+console.log(`${results.filter(Boolean).length} of ${results.length} steps passed`);
+process.exitCode = results.every(Boolean) && !isInterrupted ? 0 : 1;

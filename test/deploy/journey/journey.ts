@@ -4,12 +4,21 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { SAGONG, type Site } from "../support/site.js";
+import { retryUntil } from "../../support/until.js";
+import type { Site } from "../support/site.js";
 import type { TestServer } from "../support/test-server.js";
 
 export interface Journey {
   /** `vault` keeps the backups. */
   readonly site: Site<"a" | "b" | "c" | "vault">;
+  /** The command that runs Sagong on the laptop. */
+  readonly program: readonly string[];
+  /** For files that are no part of the project. */
+  readonly folder: string;
+  /** The numbers of all orders that the shop has confirmed to visitors. */
+  readonly orders: string[];
+  /** Each line that a command has printed, and each command line of the process list. */
+  readonly shown: Set<string>;
   /** The servers that should answer now. */
   servers: readonly TestServer[];
   /** File with the root of the site's certificate. */
@@ -38,17 +47,19 @@ export interface ApiAnswer {
 
 export const DOMAIN = "shop.example.com";
 const COMMAND_MS = 600_000;
+const HEALTHY_MS = 240_000;
+const HEALTHY_POLL_MS = 2_000;
 
 /** Runs `sagong` in the project's folder. `onLine` sees the output while the command runs. */
 export async function sagong(
-  { site, trace }: Journey,
+  { site, trace, shown, program: own }: Journey,
   words: readonly string[],
   onLine?: (line: string) => void,
 ): Promise<CommandResult> {
   const startMs = performance.now();
   const [program, ...args] = [...site.laptop.prefix, "env", `--chdir=${site.project}`];
   const env = { ...process.env, ...site.env };
-  const child = spawn(program, [...args, ...SAGONG, ...words], { env, timeout: COMMAND_MS });
+  const child = spawn(program, [...args, ...own, ...words], { env, timeout: COMMAND_MS });
   child.stdin.end();
   trace(`$ sagong ${words.join(" ")}`);
   let output = "";
@@ -56,6 +67,7 @@ export async function sagong(
     createInterface({ input }).on("line", (line) => {
       output += `${line}\n`;
       trace(`${seconds(performance.now() - startMs).padStart(7)}  ${line}`);
+      shown.add(line);
       onLine?.(line);
     });
   await once(child, "close");
@@ -105,6 +117,28 @@ export async function askApi(
 export async function liveVersions(journey: Journey): Promise<readonly number[]> {
   const asked = journey.servers.map((server) => askApi(journey, server, "GET /api/newest"));
   return [...new Set((await Promise.all(asked)).map(({ version }) => version))];
+}
+
+/** Resolves when each machine has started, each service has all copies, and each server answers. */
+export async function waitUntilHealthy(journey: Journey): Promise<void> {
+  const check = async (): Promise<void> => {
+    for (const server of journey.servers)
+      await server.runOrThrow(
+        `grep "\\"pid\\":$(systemctl show -p MainPID --value sagong),.*isReady.:true" /var/lib/sagong/.sagong/lock`,
+      );
+    await liveVersions(journey);
+    const { code, output } = await inspect(journey, ["get", "nodes,deployments,statefulsets"]);
+    assert.ok(code === 0 && !/NotReady| (\d+)\/(?!\1 )/.test(output), output);
+  };
+  await retryUntil("the site is healthy", HEALTHY_MS, check, HEALTHY_POLL_MS);
+}
+
+/** Resolves with the ids of the app's running containers, without those of pods that are stopping. */
+export async function listContainers(journey: Journey): Promise<readonly string[]> {
+  const columns =
+    "custom-columns=A:.status.containerStatuses[0].containerID,B:.status.phase,C:.metadata.deletionTimestamp";
+  const { output } = await inspect(journey, ["get", "pods", "-o", columns]);
+  return output.match(/^\S+(?= +Running +<none>)/gm) ?? assert.fail(output);
 }
 
 /** Changes one line of the API's source. Returns the new version. */

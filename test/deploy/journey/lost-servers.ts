@@ -1,22 +1,24 @@
 /** The loss of a server without the database, and then of the database's server. */
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
 import { retryUntil } from "../../support/until.js";
 import {
-  appendToFile,
   askApi,
   findDatabaseServer,
+  inspect,
   type Journey,
   liveVersions,
   sagongOrThrow,
   seconds,
   type Step,
+  waitUntilHealthy,
 } from "./journey.js";
-import { withVisitors } from "./visitors.js";
+import { expectNoFailure, withVisitors } from "./visitors.js";
 
-/** The cluster has given up the server and moved its pods within this time. */
-const OBSERVED_MS = 60_000;
+/** The cluster has given up the server, moved its pods and told the team within this time. */
+const OBSERVED_MS = 110_000;
 /** No request may fail in this last part of the observation. */
-const CALM_MS = 20_000;
+const CALM_MS = 70_000;
 const RETURN_MS = 120_000;
 const BACKUP_MS = 180_000;
 const BACKUP_POLL_MS = 5_000;
@@ -67,10 +69,41 @@ export const destroyedDatabase: Step = async (journey) => {
   return `all ${orders.length} orders of the scheduled backup are served ${time} after the loss`;
 };
 
+/** Replaces the destroyed server. If that step was left out, it destroys one without the database. */
+export const replacedServer: Step = async (journey) => {
+  const { a, b, c } = journey.site.servers;
+  const database = await findDatabaseServer(journey);
+  const lost = [a, b, c].find((one) => !journey.servers.includes(one)) ?? (a === database ? b : a);
+  await lost.destroy();
+  journey.servers = [a, b, c].filter((server) => server !== lost);
+  await retryUntil(
+    "the cluster notices the loss",
+    RETURN_MS,
+    async () => assert.match((await inspect(journey, ["get", "nodes"])).output, /NotReady/),
+    BACKUP_POLL_MS,
+  );
+  await lost.switchOn();
+  const { result, visits } = await withVisitors(journey, async () => {
+    const { ms } = await sagongOrThrow(journey, [
+      "deploy",
+      "--yes",
+      "--replace",
+      lost.name,
+      `root@${lost.name}`,
+    ]);
+    journey.servers = [a, b, c];
+    await waitUntilHealthy(journey);
+    return ms;
+  });
+  return `${lost.name} was set up again in ${seconds(result)}; ${expectNoFailure(visits)}`;
+};
+
 /** Schedules one backup for a minute that begins after the release. */
 async function awaitScheduledBackup(journey: Journey): Promise<void> {
   const dueMs = (Math.floor((Date.now() + 20_000) / 60_000) + 1) * 60_000;
-  appendToFile(journey, ".env", `BACKUP_SCHEDULE="${new Date(dueMs).getUTCMinutes()} * * * *"\n`);
+  const file = `${journey.site.project}/compose.yaml`;
+  const schedule = `x-backup:\n  schedule: ${new Date(dueMs).getUTCMinutes()} * * * *`;
+  writeFileSync(file, readFileSync(file, "utf8").replace("x-backup:", schedule));
   await sagongOrThrow(journey, ["deploy", "--yes"]);
   const isSaved = async (): Promise<void> => {
     assert.ok(Date.now() > dueMs);

@@ -1,8 +1,10 @@
 /** Boots the machines of the journey, and prepares the laptop. Installs nothing on the servers. */
 import { dirname } from "node:path";
-import { openSite } from "../support/site.js";
+import type { DebianVersion } from "../support/bare-debian.js";
+import { openSite, SAGONG } from "../support/site.js";
 import { type Authority, startAuthority } from "./authority.js";
 import { DOMAIN, type Journey } from "./journey.js";
+import { startWitnesses } from "./witnesses.js";
 import { VAULT_HOST, writeProject } from "./write-project.js";
 
 const DISK_BYTES = 4 * 1024 ** 3;
@@ -11,12 +13,15 @@ const IMAGE_FOLDERS = ["/var/lib/sagong", "/var/lib/containers", "/run/container
 
 export async function openJourney(
   trace: Journey["trace"],
+  versions: Readonly<Record<string, DebianVersion>>,
 ): Promise<{ readonly journey: Journey; readonly close: () => Promise<void> }> {
   const names = ["a", "b", "c", "vault"] as const;
-  const site = await openSite({ names, versions: { b: 11, c: 13 }, diskBytes: DISK_BYTES });
+  const site = await openSite({ names, versions, sshPorts: [22], diskBytes: DISK_BYTES });
   let authority: Authority | undefined;
+  let stopWitnesses: (() => void) | undefined;
   const close = (): Promise<void> => {
     authority?.close();
+    stopWitnesses?.();
     return site.close();
   };
   try {
@@ -31,8 +36,20 @@ export async function openJourney(
       [VAULT_HOST]: [vault.publicAddress],
     });
     const { rootFile, acmeFlags } = authority;
-    const journey = { site, servers: [a, b, c], rootFile, acmeFlags, trace, version: 1 };
-    await writeProject(journey, folder);
+    const records = { orders: [], shown: new Set<string>() };
+    const journey = {
+      ...records,
+      site,
+      folder,
+      program: SAGONG,
+      servers: [a, b, c],
+      rootFile,
+      acmeFlags,
+      trace,
+      version: 1,
+    };
+    stopWitnesses = startWitnesses(journey);
+    await writeProject(journey);
     return { journey, close };
   } catch (error) {
     await close();

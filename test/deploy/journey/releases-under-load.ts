@@ -11,7 +11,7 @@ import {
 } from "./journey.js";
 import { expectNoFailure, withVisitors } from "./visitors.js";
 
-const RELEASES = 10;
+const RELEASES = 20;
 const TIMED_RELEASES = 5;
 const BEYOND_BUILD_MS_MAX = 10_000;
 

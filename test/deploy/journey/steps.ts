@@ -1,5 +1,7 @@
 /** The steps of `npm run verify -- deploy`, in their order. */
 import { inspect } from "node:util";
+import type { DebianVersion } from "../support/bare-debian.js";
+import { besideProduction, dayTwo } from "./day-two.js";
 import {
   brokenImage,
   cutConnection,
@@ -8,24 +10,50 @@ import {
   oneFullDisk,
   wrongPort,
 } from "./failed-releases.js";
+import { confirmedRows, hiddenSecrets, notifications, uninstall } from "./final-checks.js";
 import { firstRelease } from "./first-release.js";
 import type { Journey, Step } from "./journey.js";
-import { destroyedDatabase, switchedOffServer } from "./lost-servers.js";
+import { destroyedDatabase, replacedServer, switchedOffServer } from "./lost-servers.js";
 import { oneLineRelease, releasesUnderLoad } from "./releases-under-load.js";
+import { commonReboot, serviceRestarts, singleReboots } from "./restarts.js";
+import { closedServers } from "./strangers.js";
+import { upgrade } from "./upgrade.js";
 
-export const STEPS: Readonly<Record<string, Step>> = {
+const STEPS: Readonly<Record<string, Step>> = {
   "first-release": firstRelease,
+  closed: closedServers,
   "releases-under-load": releasesUnderLoad,
   "one-line": oneLineRelease,
+  "day-two": dayTwo,
+  "beside-production": besideProduction,
   "broken-image": brokenImage,
   "wrong-port": wrongPort,
   "failing-migration": failingMigration,
   "cut-connection": cutConnection,
   "one-full-disk": oneFullDisk,
   "full-disks": fullDisks,
+  "service-restarts": serviceRestarts,
+  "single-reboots": singleReboots,
+  "common-reboot": commonReboot,
   "switched-off-server": switchedOffServer,
   "destroyed-database": destroyedDatabase,
+  "replaced-server": replacedServer,
+  "still-closed": closedServers,
+  "confirmed-rows": confirmedRows,
+  notifications,
+  "hidden-secrets": hiddenSecrets,
+  uninstall,
 };
+
+/** Each journey has new servers, with Debian 12 unless it names a version. */
+export const JOURNEYS: readonly {
+  readonly versions: Readonly<Record<string, DebianVersion>>;
+  readonly steps: Readonly<Record<string, Step>>;
+}[] = [
+  { versions: { b: 11, c: 13 }, steps: STEPS },
+  // The last release cannot run pods on Debian 11.
+  { versions: { c: 13 }, steps: { upgrade } },
+];
 
 /** Prints the step's figures or its failure. Resolves with whether it has passed. */
 export async function runStep(journey: Journey, name: string, step: Step): Promise<boolean> {

@@ -40,7 +40,8 @@ async function visit(address: string, kind: (typeof KINDS)[number]): Promise<Vis
     const [response] = (await once(sent.on("error", String), "response")) as [IncomingMessage];
     const body = (await response.toArray()).join("");
     if (response.statusCode !== 200) throw new Error(`${response.statusCode} ${body}`);
-    return { ...common, ms: Date.now() - atMs };
+    const order = kind.method === "POST" ? String(JSON.parse(body).rows[0]) : undefined;
+    return { ...common, ms: Date.now() - atMs, order };
   } catch (error) {
     const failure = String(error).replaceAll(/\s+/g, " ").slice(0, 120);
     return { ...common, ms: Date.now() - atMs, failure };

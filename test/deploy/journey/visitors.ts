@@ -13,6 +13,8 @@ export interface Visit {
   readonly address: string;
   readonly request: string;
   readonly failure?: string;
+  /** The number of a confirmed order. */
+  readonly order?: string | undefined;
 }
 
 const PROGRAM = fileURLToPath(new URL("visitors-main.js", import.meta.url));
@@ -20,7 +22,7 @@ const SHOWN_FAILURES_MAX = 8;
 
 /** Visits all servers during `work`, which sees the visits so far. */
 export async function withVisitors<T>(
-  { site, servers, rootFile, trace }: Journey,
+  { site, servers, rootFile, trace, orders }: Journey,
   work: (visits: readonly Visit[]) => Promise<T>,
 ): Promise<{ readonly result: T; readonly visits: readonly Visit[] }> {
   const [program, ...words] = [...site.laptop.prefix, process.execPath, PROGRAM];
@@ -31,6 +33,7 @@ export async function withVisitors<T>(
   const lines = createInterface({ input: child.stdout }).on("line", (line) => {
     const visit = JSON.parse(line) as Visit; // The program prints this form.
     visits.push(visit);
+    if (visit.order !== undefined) orders.push(visit.order);
     if (visit.failure) trace(describeVisit(visit));
   });
   try {
@@ -47,10 +50,14 @@ export async function withVisitors<T>(
 /** Throws if a request has failed. Returns the figures of the load. */
 export function expectNoFailure(visits: readonly Visit[]): string {
   const failed = visits.filter(({ failure }) => failure);
-  const text = `${failed.length} of ${visits.length} requests failed`;
+  const text = describeVisits(visits);
   const shown = failed.slice(0, SHOWN_FAILURES_MAX).map(describeVisit);
   assert.ok(failed.length === 0, [text, ...shown].join("\n"));
   return `${text}, the slowest took ${seconds(Math.max(...visits.map(({ ms }) => ms)))}`;
+}
+
+export function describeVisits(visits: readonly Visit[]): string {
+  return `${visits.filter(({ failure }) => failure).length} of ${visits.length} requests failed`;
 }
 
 function describeVisit({ atMs, ms, address, request, failure }: Visit): string {

@@ -4,13 +4,14 @@ import { writeShellRoot } from "@sagong/node/testing";
 import { copyPrograms, writeNginxFiles, writePostgresFiles } from "../../support/debian-images.js";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { type Journey, sagongOrThrow } from "./journey.js";
+import { MARKER, WEBHOOK_URL } from "./witnesses.js";
 
 export const VAULT_HOST = "vault.test";
 
-/** `folder` takes the files that are no part of the project. */
-export async function writeProject(journey: Journey, folder: string): Promise<void> {
+export async function writeProject(journey: Journey): Promise<void> {
+  const { folder } = journey;
   cpSync(`${repositoryRoot()}/test/deploy/shop`, journey.site.project, { recursive: true });
-  await writeBackupAccess(journey, folder);
+  await writeBackupAccess(journey);
   for (const [name, write] of Object.entries(BASE_IMAGES)) {
     const root = `${folder}/${name}/root`;
     writeShellRoot(root);
@@ -41,7 +42,7 @@ CMD ["/bin/serve"]`;
   },
 };
 
-async function writeBackupAccess({ site }: Journey, folder: string): Promise<void> {
+async function writeBackupAccess({ site, folder }: Journey): Promise<void> {
   const { laptop, project, servers } = site;
   const key = `${folder}/backup-key`;
   await laptop.runOrThrow(`ssh-keygen -q -t ed25519 -N '' -f ${key}`);
@@ -51,9 +52,11 @@ async function writeBackupAccess({ site }: Journey, folder: string): Promise<voi
   const scanned = await laptop.runOrThrow(`ssh-keyscan -t ed25519 ${servers.vault.publicAddress}`);
   writeFileSync(
     `${project}/.env`,
-    `RESTIC_PASSWORD=only-for-this-test
-SSH_PRIVATE_KEY="${readFileSync(key, "utf8")}"
-SSH_KNOWN_HOSTS="${scanned.replace(servers.vault.publicAddress, VAULT_HOST)}"
+    `RESTIC_PASSWORD=backup-${MARKER}
+API_KEY=api-${MARKER}
+WEBHOOK_URL=${WEBHOOK_URL}
+SSH_PRIVATE_KEY="${readFileSync(key, "utf8")}${MARKER}"
+SSH_KNOWN_HOSTS="${scanned.replace(servers.vault.publicAddress, VAULT_HOST)} ${MARKER}"
 `,
   );
 }

@@ -2,8 +2,12 @@ name: shop
 
 x-backup:
   repository: sftp:deploy@vault.test:/home/backups
-  schedule: ${BACKUP_SCHEDULE:-0 3 * * *}
   environment: { RESTIC_PASSWORD, SSH_PRIVATE_KEY, SSH_KNOWN_HOSTS }
+
+x-notify: { webhook: "${WEBHOOK_URL}" }
+
+volumes:
+  data:
 
 services:
   db:
@@ -23,7 +27,7 @@ services:
       db: { condition: service_healthy }
   api:
     build: api
-    environment: { DATABASE_HOST: db }
+    environment: { DATABASE_HOST: db, API_KEY: "${API_KEY}" }
     depends_on:
       migrate: { condition: service_completed_successfully }
   web:
@@ -31,6 +35,3 @@ services:
     ports: ["8080:80"]
     depends_on: [api]
     x-domain: shop.example.com
-
-volumes:
-  data:

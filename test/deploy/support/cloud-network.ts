@@ -10,7 +10,7 @@ export const PUBLIC_SUBNET = "10.54.0";
 export const LAPTOP_ADDRESS = "10.55.0.100";
 
 const MTU = 1450;
-const RULES = `table ip cloud {
+const NAT = `table ip cloud {
   chain inward {
     type nat hook prerouting priority dstnat
     ip daddr ${PUBLIC_SUBNET}.0/24 dnat prefix to ${SUBNET}.0/24
@@ -19,8 +19,8 @@ const RULES = `table ip cloud {
     type nat hook postrouting priority srcnat
     ip saddr ${SUBNET}.0/25 snat prefix to ${PUBLIC_SUBNET}.0/24
   }
-}
-table bridge cloud {
+}`;
+const FILTER = `table bridge cloud {
   chain sources {
     type filter hook prerouting priority filter
     ip saddr != ${SUBNET}.0/24 drop
@@ -38,9 +38,16 @@ export async function connectLaptop(router: Machine, laptop: Machine): Promise<v
     ip address add ${SUBNET}.254/24 dev br0
     ip address add 10.55.0.254/24 dev outside
     sysctl -qe net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=0
-    echo '${RULES}' | nft -f -`);
+    echo '${NAT}' | nft -f -`);
+  await setAddressFilter(router, "on");
   await laptop.runOrThrow(
     `ip address add ${LAPTOP_ADDRESS}/24 dev eth0 && ip route add ${PUBLIC_SUBNET}.0/24 via 10.55.0.254`,
+  );
+}
+
+export async function setAddressFilter(router: Machine, state: "on" | "off"): Promise<void> {
+  await router.runOrThrow(
+    `echo '${state === "on" ? FILTER : "delete table bridge cloud"}' | nft -f -`,
   );
 }
 

@@ -16,7 +16,9 @@ export interface SiteOptions<Name extends string> {
   /** Host names of the servers. Their addresses are 10.53.0.11, 10.53.0.12 and so on. */
   readonly names: readonly Name[];
   /** Default: Debian 12. */
-  readonly versions?: Partial<Record<Name, DebianVersion>>;
+  readonly versions?: Readonly<Record<string, DebianVersion>>;
+  /** Default: 22 and 2222. */
+  readonly sshPorts?: readonly number[];
   /** Gives each server a disk of this size, which a test can fill. */
   readonly diskBytes?: number;
 }
@@ -58,13 +60,14 @@ export function hasSites(): boolean {
 export async function openSite<Name extends string>({
   names,
   versions,
+  sshPorts = [22, 2222],
   diskBytes,
 }: SiteOptions<Name>): Promise<Site<Name>> {
   const bases: string[] = [];
   for (const name of names) bases.push(await buildBareDebian(versions?.[name] ?? 12));
   const folder = mkdtempSync(`${tmpdir()}/sagong-site-`);
   const [router, laptop] = await Promise.all([Machine.open("router"), Machine.open("laptop")]);
-  const common = { router, diskBytes, siteFolder: folder };
+  const common = { router, diskBytes, sshPorts, siteFolder: folder };
   const servers = names.map(
     (name, at) =>
       new TestServer({ ...common, name, base: bases[at] ?? "", number: FIRST_NUMBER + at }),

@@ -20,6 +20,7 @@ export interface ServerSettings {
   /** Folder of the site, with the keys `host-key` and `user-key`. */
   readonly siteFolder: string;
   readonly router: Machine;
+  readonly sshPorts: readonly number[];
   /** Size of a disk of its own. Default: it shares the disk of the temporary folder. */
   readonly diskBytes?: number | undefined;
 }
@@ -39,9 +40,7 @@ const ENTER = [
 const BOOT_MS = 60_000;
 const SHUTDOWN_MS = 240_000;
 const POWER_OFF_MS = 60_000;
-const SSHD_CONFIG = `Port 22
-Port 2222
-HostKey /etc/ssh/test_key
+const SSHD_CONFIG = `HostKey /etc/ssh/test_key
 AuthorizedKeysFile /etc/ssh/test_users
 PasswordAuthentication no
 KbdInteractiveAuthentication no
@@ -153,7 +152,7 @@ export class TestServer {
 
   /** Writes the files that the first boot copies over the base. */
   async #prepareDisk(): Promise<void> {
-    const { name, base, siteFolder, diskBytes } = this.#settings;
+    const { name, base, siteFolder, diskBytes, sshPorts } = this.#settings;
     const write = (path: string, text: string, mode = 0o644): void => {
       const file = join(this.#folder, "files", path);
       mkdirSync(dirname(file), { recursive: true });
@@ -161,7 +160,7 @@ export class TestServer {
     };
     const read = (path: string): string => readFileSync(path, "utf8");
     write("etc/hostname", `${name}\n`);
-    write("etc/ssh/sshd_config", SSHD_CONFIG);
+    write("etc/ssh/sshd_config", sshPorts.map((port) => `Port ${port}\n`).join("") + SSHD_CONFIG);
     write("etc/ssh/test_key", read(`${siteFolder}/host-key`), 0o600);
     write("etc/ssh/test_users", read(`${siteFolder}/user-key.pub`));
     write("etc/hosts", `127.0.0.1 localhost ${name}\n`);

@@ -1,0 +1,42 @@
+/** The last release sets up the servers. This version upgrades, closes and encrypts them. */
+import assert from "node:assert/strict";
+import { findRelease } from "../../support/tools.js";
+import { setAddressFilter } from "../support/cloud-network.js";
+import { confirmedRows } from "./final-checks.js";
+import { firstRelease } from "./first-release.js";
+import {
+  changeOneLine,
+  liveVersions,
+  sagongOrThrow,
+  seconds,
+  type Step,
+  waitUntilHealthy,
+} from "./journey.js";
+import { captureClearTexts, closedServers, scanTcp } from "./strangers.js";
+import { describeVisits, withVisitors } from "./visitors.js";
+
+export const upgrade: Step = async (journey) => {
+  const { router, servers } = journey.site;
+  const released = findRelease("5074c7942") ?? assert.fail("the last release is not built");
+  await setAddressFilter(router, "off"); // That release does not work with the filter.
+  await firstRelease({ ...journey, program: [process.execPath, released] });
+  // The scan and the capture must be able to fail.
+  const open = await scanTcp(journey, servers.a);
+  assert.ok(open.includes(6443));
+  assert.ok((await captureClearTexts(journey)).includes("orders"));
+  const { result, visits } = await withVisitors(journey, async () => {
+    const version = changeOneLine(journey);
+    const { ms } = await sagongOrThrow(journey, ["deploy", "--yes", "--secure"]);
+    await setAddressFilter(router, "on");
+    await waitUntilHealthy(journey);
+    assert.deepEqual(await liveVersions(journey), [version]);
+    return seconds(ms);
+  });
+  const before = `${open.length} ports were open; the change took ${result}`;
+  return [
+    before,
+    describeVisits(visits),
+    await closedServers(journey),
+    await confirmedRows(journey),
+  ].join("; ");
+};
