@@ -11,6 +11,7 @@ wait-for-port | pod | you | [wait for a port](extensions.md#wait-for-a-port)
 restart-policy run-request | pod | you | [restart, stop and start as in Docker](extensions.md#dockers-restart-policies)
 health-check | pod | you | [Docker's health checks](extensions.md#dockers-health-checks)
 user group-add | pod | you | [users by name](extensions.md#users-by-name)
+ulimits network-sysctls | pod | you | [kernel settings as in Docker](extensions.md#ulimits-and-network-sysctls)
 names links hostname host-gateway | pod | you | [names of a pod](extensions.md#names-of-a-pod)
 names-service | pod | you | [names that lead to a Service](extensions.md#one-address-for-all-ports)
 offer-network join-network | pod | you | [share a network](extensions.md#share-a-pods-network)
@@ -40,6 +41,7 @@ build-inputs | image | dev, deploy | detects whether a build is current
 release released-by | label | deploy | the number of a release's Secret; the project of an object
 template-digest | pod | deploy | tells new pods from old ones
 notified notify-test | Secret | Sagong, deploy | the deliveries to a webhook; a request for a test message
+rehearsal-of | label of a Namespace | backup | the namespace whose restore is rehearsed
 kept-images | Namespace | deploy | images that nodes must keep
 configuration | workload, pod | Sagong | digest of the ConfigMaps and Secrets in use
 on-demand | Service | Sagong | the autoscaler that scales its pods to zero

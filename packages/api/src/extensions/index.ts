@@ -6,6 +6,8 @@ export {
   BACKUP_FOLDERS,
   BACKUP_RESTORE,
   parseBackupHook,
+  REHEARSAL_OF,
+  RESTORE_ONLY,
   type SavedClaim,
   savedClaimsOf,
 } from "./backup/backup-annotations.js";
@@ -15,6 +17,8 @@ export {
   backupCondition,
   type BackupState,
   backupStateOf,
+  isLoadingDump,
+  LOADING_DUMP,
 } from "./backup/backup-condition.js";
 export {
   BACKUP_CREDENTIALS,
@@ -35,6 +39,16 @@ export {
   type HealthSettings,
   parseHealthCheck,
 } from "./compose/health-check-annotation.js";
+export {
+  isNetworkSysctl,
+  NETWORK_SYSCTLS,
+  parseNetworkSysctls,
+  parseUlimits,
+  type Ulimit,
+  ULIMIT_NAMES,
+  ULIMITS,
+  UNLIMITED,
+} from "./compose/kernel-annotations.js";
 export {
   annotatedHostname,
   HOST_GATEWAY,

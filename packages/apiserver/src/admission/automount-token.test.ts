@@ -33,6 +33,9 @@ it("wantsToken() checks the pod, then its service account", () => {
     metadata: {},
     automountServiceAccountToken,
   });
+  const compose = { metadata: { annotations: { "sagong.dev/revision": "1" } } };
+  expect(wantsToken(compose, account())).toBe(false);
+  expect(wantsToken(compose, account(true))).toBe(true);
   expect(wantsToken(pod(), undefined)).toBe(true);
   expect(wantsToken(pod(), account(false))).toBe(false);
   expect(wantsToken(pod(true), account(false))).toBe(true);

@@ -4,6 +4,7 @@
  * expect. Pure.
  */
 import { ACCOUNT_FOLDER, ROOT_CA_NAME } from "@sagong/api";
+import { SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/core-v1";
 
 const PREFIX = "kube-api-access-";
@@ -13,9 +14,13 @@ const PREFIX = "kube-api-access-";
  */
 const TOKEN_SECONDS = 3_607;
 
-/** Whether the pod gets a token. The pod's setting has priority over that of its account. Default: true. */
-export function wantsToken({ spec }: Pod, account: ServiceAccount | undefined): boolean {
-  return spec?.automountServiceAccountToken ?? account?.automountServiceAccountToken ?? true;
+/**
+ * Whether the pod gets a token. The pod's setting has priority over that of its account. By default,
+ * only Compose services get none. A new field in their templates would restart all deployed services.
+ */
+export function wantsToken({ metadata, spec }: Pod, account: ServiceAccount | undefined): boolean {
+  const isCompose = metadata.annotations?.[SERVICE_REVISION] !== undefined;
+  return spec?.automountServiceAccountToken ?? account?.automountServiceAccountToken ?? !isCompose;
 }
 
 /** `newName` generates a volume name with the given prefix. A container's own mount at the same path is kept. */

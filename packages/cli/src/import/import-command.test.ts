@@ -84,7 +84,7 @@ describe("sagong import", () => {
   it("accepts a folder as docker compose does, and writes a file for each service", async () => {
     const { dir, type } = createProject({
       "docker-compose.yml": "services: {web: {image: nginx:1}, db: {image: redis:7}}",
-      "docker-compose.override.yml": "services: {web: {image: nginx:2, ulimits: {nofile: 1}}}",
+      "docker-compose.override.yml": "services: {web: {image: nginx:2, pids_limit: 100}}",
     });
     mkdirSync(join(dir, "out"));
     const out = join(dir, "out");
@@ -94,7 +94,7 @@ describe("sagong import", () => {
     });
     expect(readdirSync(out)).toEqual(["db.yaml", "web.yaml"]);
     expect(readFileSync(join(out, "web.yaml"), "utf8")).toMatch(
-      /\n# services\.web\.ulimits: .*\napiVersion: apps\/v1\n[\s\S]* image: nginx:2\n/,
+      /\n# services\.web\.pids_limit: .*\napiVersion: apps\/v1\n[\s\S]* image: nginx:2\n/,
     );
     expect(await type("", "--strict")).toMatchObject({ code: 1, out: "" });
   });

@@ -17,6 +17,7 @@ import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { backupSecretOf, withBackup } from "./service-backup.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
+import { kernelAnnotations } from "./service-kernel.js";
 import { labelsOf } from "./service-labels.js";
 import { runPolicyOf, scheduledPolicyOf } from "./service-life.js";
 import { mountAnnotations, mountsOf } from "./service-mounts.js";
@@ -101,6 +102,7 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     labels,
     annotations: {
       ...annotations,
+      ...kernelAnnotations(service),
       ...userAnnotations(service),
       ...mountAnnotations(mounts, context),
     },

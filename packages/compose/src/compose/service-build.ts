@@ -205,7 +205,7 @@ function shmBytesOf(build: Fields): number | undefined {
   return bytes;
 }
 
-function ulimitsOf(ulimits: Fields): readonly string[] {
+export function ulimitsOf(ulimits: Fields): readonly string[] {
   return ulimits.keys.map((name) => {
     const tree = ulimits.tree(name);
     const [soft, hard] = isSourceMap(tree)

@@ -1,9 +1,13 @@
-/** Converts the settings that concern the kernel: shared namespaces, sysctls and the runtime. Pure. */
+/** Converts the settings that concern the kernel: shared namespaces, sysctls, ulimits and the runtime. Pure. */
+import { isNetworkSysctl, NETWORK_SYSCTLS, parseUlimits, ULIMITS } from "@sagong/api/extensions";
 import type { Sysctl } from "@sagong/api/gen/core-v1";
 import { dnsSubdomainError } from "@sagong/api/meta";
 import { SAFE_SYSCTLS } from "@sagong/api/types";
+import { errorText } from "@sagong/base";
 import type { Fields } from "../source/fields.js";
+import { ImportError } from "../source/import-error.js";
 import type { PodSettings } from "../workload.js";
+import { ulimitsOf } from "./service-build.js";
 
 export function namespacesOf(service: Fields): PodSettings {
   const { remarks } = service;
@@ -28,10 +32,37 @@ export function sysctlsOf(service: Fields): readonly Sysctl[] {
   return Object.entries(service.pairs("sysctls")).flatMap(([name, value]) => {
     const isOfHost = service.text(name.startsWith("net.") ? "network_mode" : "ipc") === "host";
     if (SAFE_SYSCTLS.has(name) && !isOfHost) return [{ name, value: value ?? "" }];
+    if (isNetworkSysctl(`${name}=${value ?? ""}`) && !isOfHost) return []; // See `kernelAnnotations()`.
     const why = isOfHost ? "it would change the machine" : "nodes refuse pods that set it";
     service.remarks.addWarning(sysctls.at(name), `is ignored: ${why}`);
     return [];
   });
+}
+
+/** Converts `ulimits`, and the network sysctls that Kubernetes counts as unsafe. Throws `ImportError`. */
+export function kernelAnnotations(service: Fields): Readonly<Record<string, string>> {
+  const annotations: Record<string, string> = {};
+  const ulimits = ulimitsOf(service.fields("ulimits")).join(",");
+  if (ulimits !== "") {
+    try {
+      parseUlimits(ulimits);
+    } catch (error) {
+      throw new ImportError(`${service.at("ulimits")}: ${errorText(error)}`);
+    }
+    annotations[ULIMITS] = ulimits;
+    service.remarks.addPortabilityNote(service.at("ulimits"), "other clusters ignore them");
+  }
+  const sysctls = Object.entries(service.pairs("sysctls"))
+    .flatMap(([name, value]) => (SAFE_SYSCTLS.has(name) ? [] : `${name}=${value ?? ""}`))
+    .filter(isNetworkSysctl);
+  if (sysctls.length > 0 && service.text("network_mode") !== "host") {
+    annotations[NETWORK_SYSCTLS] = sysctls.join("\n");
+    service.remarks.addPortabilityNote(
+      service.at("sysctls"),
+      "other clusters ignore the unsafe ones",
+    );
+  }
+  return annotations;
 }
 
 export function runtimeClassOf(service: Fields): string | undefined {

@@ -23,7 +23,7 @@ describe("the settings of a service", () => {
   });
 
   it.each([
-    ["sysctls: {net.core.somaxconn: 9}", "securityContext", "nodes refuse pods that set it"],
+    ["sysctls: {kernel.msgmax: 9}", "securityContext", "nodes refuse pods that set it"],
     ["platform: wasi/wasm", "nodeSelector", "no node runs wasi/wasm"],
     ["platform: linux/amd64", "nodeSelector", "the image for arm64 is used"],
   ])("omit %s, because the pod could not start with it", (settings, field, warning) => {
@@ -31,6 +31,24 @@ describe("the settings of a service", () => {
     const { objects, losses } = importInMemory(project(settings), { live });
     expect(objects["Deployment/web"]).not.toHaveProperty(`spec.template.spec.${field}`);
     expect(losses).toEqual([expect.stringContaining(warning)]);
+  });
+
+  it("put ulimits and unsafe network sysctls into annotations, which older nodes ignore", () => {
+    const settings =
+      "ulimits: {nofile: {soft: 1, hard: 2}, memlock: -1}, sysctls: [net.core.somaxconn=9]";
+    const { objects, losses } = importInMemory(project(settings));
+    const annotations = {
+      "sagong.dev/ulimits": "nofile=1:2,memlock=-1:-1",
+      "sagong.dev/network-sysctls": "net.core.somaxconn=9",
+    };
+    expect(objects["Deployment/web"]).toMatchObject({
+      spec: { template: { metadata: { annotations } } },
+    });
+    expect(objects["Deployment/web"]).not.toHaveProperty("spec.template.spec.securityContext");
+    expect(losses).toEqual([]);
+    expect(() => importInMemory(project("ulimits: {files: 1}"))).toThrow(
+      'services.web.ulimits: "files=1:1" is invalid',
+    );
   });
 
   it("report an update order that a StatefulSet ignores", () => {

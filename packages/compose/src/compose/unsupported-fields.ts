@@ -78,7 +78,6 @@ const UNSUPPORTED_FIELDS: Readonly<Record<string, string>> = {
   pre_start: "is an init container",
   pull_refresh_after: "has no equivalent: use pull_policy always",
   storage_opt: "has no equivalent: limit ephemeral-storage",
-  ulimits: "are set by the node's container runtime",
   use_api_socket: "has no equivalent: nodes have no Docker engine",
   userns_mode: "is hostUsers of a pod",
   uts: "has no equivalent",

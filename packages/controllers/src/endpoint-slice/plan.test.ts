@@ -314,3 +314,10 @@ describe("planEndpoints()", () => {
     expect(fitting.annotations).toBeUndefined();
   });
 });
+
+it("a pod that loads a dump is not ready, even if its service publishes all addresses", () => {
+  const conditions = [{ type: "Ready", status: "False", reason: "LoadingDump" }];
+  const loading = { ...pod("db"), status: { podIP: "10.0.0.1", conditions } };
+  const [slice] = slicesOf(service({ publishNotReadyAddresses: true }), [loading]);
+  expect(slice?.endpoints).toMatchObject([{ conditions: { ready: false, serving: false } }]);
+});

@@ -1,6 +1,7 @@
 /** Builds the EndpointSlices of a service from its pods and their nodes. Pure. */
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
+import { isLoadingDump } from "@sagong/api/extensions";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
@@ -154,8 +155,10 @@ function buildEndpoint(
 ): Omit<Endpoint, "addresses"> {
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const serving = isReady(pod);
+  // A restore would overwrite the writes that a database confirms while its dump loads.
+  const isPublished = service.spec?.publishNotReadyAddresses === true && !isLoadingDump(pod);
   // A terminating pod is never "ready", unless the service publishes all addresses (KEP-1672).
-  const ready = service.spec?.publishNotReadyAddresses === true || (serving && !terminating);
+  const ready = isPublished || (serving && !terminating);
   const { name, namespace, uid } = pod.metadata;
   const { hostname, subdomain, nodeName } = pod.spec ?? {};
   const zone = zoneOf(node);

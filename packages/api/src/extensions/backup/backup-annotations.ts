@@ -6,12 +6,16 @@ import type { Node, Pod } from "../../gen/core-v1.js";
 
 /** Names the Secret with the repository, the schedule and the credentials. */
 export const BACKUP = "sagong.dev/backup";
+/** A value of `BACKUP` that no Secret can have as its name. The node only loads a restored dump. */
+export const RESTORE_ONLY = "-";
 /** A command that runs in the first container before a backup. Its output is saved as the dump. */
 export const BACKUP_DUMP = "sagong.dev/backup-dump";
 /** A command that reads the dump from its input, in a container with an empty volume. */
 export const BACKUP_RESTORE = "sagong.dev/backup-restore";
 /** A Node annotation: the folders that may be repositories, separated by commas. */
 export const BACKUP_FOLDERS = "sagong.dev/backup-folders";
+/** A label of a scratch Namespace: the namespace whose backups it holds. */
+export const REHEARSAL_OF = "sagong.dev/rehearsal-of";
 
 export interface SavedClaim {
   readonly claimName: string;

@@ -3,12 +3,18 @@
  * last complete backup. The message ends with the time of the next one, so that readers see an
  * overdue backup even if the node is gone. Pure.
  */
-import type { PersistentVolumeClaim, PersistentVolumeClaimCondition } from "../../gen/core-v1.js";
+import type {
+  PersistentVolumeClaim,
+  PersistentVolumeClaimCondition,
+  Pod,
+} from "../../gen/core-v1.js";
 import { timeText } from "../../meta/time-text.js";
 
 export const BACKUP_CONDITION = "sagong.dev/BackedUp";
 /** A backup is overdue if it is not complete this long after its scheduled time. */
 export const BACKUP_GRACE_MS = 7_200_000;
+/** The reason of a pod's condition `Ready`, until its restore hook has read the dump. */
+export const LOADING_DUMP = "LoadingDump";
 
 const STATUS_BY_REASON = {
   Scheduled: "Unknown",
@@ -50,6 +56,10 @@ export function backupStateOf({ status }: PersistentVolumeClaim): BackupState | 
     savedAtMs: lastProbeTime ? Date.parse(lastProbeTime) : undefined,
     dueAtMs: due ? Date.parse(due) : undefined,
   };
+}
+
+export function isLoadingDump({ status }: Pod): boolean {
+  return status?.conditions?.some(({ reason }) => reason === LOADING_DUMP) ?? false;
 }
 
 function isReason(text: string): text is BackupState["reason"] {

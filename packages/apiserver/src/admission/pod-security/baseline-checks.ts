@@ -1,5 +1,6 @@
 /** Checks of the level `baseline`, which forbids known privilege escalations. Sorted by id, like in Kubernetes. */
 import { allContainers } from "@sagong/api";
+import { NETWORK_SYSCTLS, ULIMITS } from "@sagong/api/extensions";
 import type { Container, LifecycleHandler, Probe } from "@sagong/api/gen/core-v1";
 import {
   type Check,
@@ -227,6 +228,14 @@ export const createSysctlCheck =
     if (found.length === 0) return undefined;
     return { reason: "forbidden sysctls", detail: found.join(", ") };
   };
+
+/** Sagong's own check. The ulimits `nice` and `rtprio` let a process take the CPU from all others. */
+export const kernelAnnotations: Check = ({ metadata }) => {
+  const { [NETWORK_SYSCTLS]: sysctls, [ULIMITS]: ulimits = "" } = metadata?.annotations ?? {};
+  if (sysctls === undefined && !/nice|rtprio/.test(ulimits)) return undefined;
+  const detail = `pod must not set ${NETWORK_SYSCTLS}, or nice or rtprio in ${ULIMITS}`;
+  return { reason: "kernel settings", detail };
+};
 
 export const windowsHostProcess: Check = (pod) => {
   const setters = offendingPartsText(

@@ -114,3 +114,12 @@ describe("findViolations()", () => {
     );
   });
 });
+
+it.each([
+  [{ "sagong.dev/network-sysctls": "net.core.somaxconn=9" }, 1],
+  [{ "sagong.dev/ulimits": "rtprio=9:9" }, 1],
+  [{ "sagong.dev/ulimits": "nofile=9:9" }, 0],
+])("the annotations %j have %i violations of the baseline", (annotations, count) => {
+  const pod = { metadata: { annotations }, spec: { containers: [container()] } };
+  expect(findViolations(pod, { level: "baseline", version: "latest" })).toHaveLength(count);
+});

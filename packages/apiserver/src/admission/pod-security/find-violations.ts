@@ -6,6 +6,7 @@ import {
   hostPathVolumes,
   hostPorts,
   hostProbes,
+  kernelAnnotations,
   checkPrivileged,
   procMount,
   seccompAnnotations,
@@ -48,6 +49,7 @@ const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   ["hostPorts", [[0, hostPorts]]],
   ["hostProbes", [[34, hostProbes]]],
   ["hostProcesses", [[0, hostProcesses]]],
+  ["kernelAnnotations", [[0, kernelAnnotations]]],
   ["privileged", [[0, checkPrivileged]]],
   [
     "procMount",

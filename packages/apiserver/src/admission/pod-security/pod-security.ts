@@ -4,6 +4,7 @@
  * admission/admission.go). Changes nothing.
  */
 import { invalid, type KubeObject, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api";
+import { NETWORK_SYSCTLS, ULIMITS } from "@sagong/api/extensions";
 import type { Namespace, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
@@ -144,6 +145,9 @@ function isSignificantPodChange({ object, before }: AdmissionRequest): boolean {
   const known = new Set(addedOf(then));
   return (
     imagesOf(now).join("\n") !== imagesOf(then).join("\n") ||
+    [NETWORK_SYSCTLS, ULIMITS].some(
+      (key) => now.metadata.annotations?.[key] !== then.metadata.annotations?.[key],
+    ) ||
     addedOf(now).some((one) => !known.has(one))
   );
 }

@@ -4,7 +4,14 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { IMAGE_VOLUMES, parseImageVolumes } from "@sagong/api/extensions";
+import {
+  IMAGE_VOLUMES,
+  NETWORK_SYSCTLS,
+  parseImageVolumes,
+  parseNetworkSysctls,
+  parseUlimits,
+  ULIMITS,
+} from "@sagong/api/extensions";
 import type { Container } from "@sagong/api/gen/core-v1";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig } from "../runtime/model/container-config.js";
@@ -82,6 +89,13 @@ export async function containerConfig(
       mounts.find(({ containerPath }) => containerPath === HOSTS)?.hostPath ??
       writeHostsFile(place),
     limits: containerLimits(place.pod, container, place.node),
+    ulimits: readContainerAnnotation(place.pod, container, ULIMITS, parseUlimits),
+    networkSysctls: readContainerAnnotation(
+      place.pod,
+      container,
+      NETWORK_SYSCTLS,
+      parseNetworkSysctls,
+    ),
     ...(devices.length > 0 ? { devices } : {}),
     user: containerUser(place.pod, container),
     stdin: container.stdin ? (container.stdinOnce ? "once" : "open") : undefined,

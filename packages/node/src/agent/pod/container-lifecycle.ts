@@ -4,10 +4,17 @@
  * process existed.
  */
 import { mkdirSync } from "node:fs";
-import { COPY_FROM_IMAGE, HOST_PROCESS_FORBIDDEN } from "@sagong/api/extensions";
+import {
+  COPY_FROM_IMAGE,
+  HOST_PROCESS_FORBIDDEN,
+  NETWORK_SYSCTLS,
+  ULIMITS,
+} from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { isLoopback } from "@sagong/api/meta";
 import { type Clock, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
+import type { ContainerConfig } from "../runtime/model/container-config.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
 import { type ContainerRuntime, RuntimeError, type RuntimeHandler } from "../runtime/runtime.js";
 import { containerConfig } from "./container-config.js";
@@ -25,7 +32,7 @@ import {
   podLimits,
   limitsDuringResize,
 } from "./resize/resource-limits.js";
-import { runLifecycleHandler } from "./run-lifecycle-handler.js";
+import { type LifecycleHandlerContext, runLifecycleHandler } from "./run-lifecycle-handler.js";
 import { checkImageUser, ignoredContainerFields, notAppliedWarning } from "./security-context.js";
 import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
 import { waitForExits } from "./wait-for-exits.js";
@@ -56,6 +63,9 @@ export interface ContainerLifecycleDependencies {
   readonly puller: ImagePuller;
 }
 
+/** The kubelet has no limit. A deletion, a stop or a restart ends the wait earlier. */
+const POST_START_TIMEOUT_MS = 6 * 3_600_000;
+
 const NOT_FILLED_WARNING: PodEvent = {
   type: "Warning",
   reason: "VolumeNotFilled",
@@ -68,6 +78,7 @@ export class ContainerLifecycle {
   readonly #failures = new Map<string, StartFailure>();
   /** Ids of images that the pod may use. */
   readonly #grantedImages = new Set<string>();
+  #postStartWaits = new AbortController();
 
   constructor(options: ContainerLifecycleOptions, dependencies: ContainerLifecycleDependencies) {
     this.#options = options;
@@ -84,6 +95,7 @@ export class ContainerLifecycle {
     const { container, attempt } = action;
     const { name } = container;
     const { ending } = this.#options;
+    const { signal: abandoned } = this.#postStartWaits;
     let containerId: string | undefined;
     try {
       const context = this.#options.context();
@@ -99,13 +111,14 @@ export class ContainerLifecycle {
       if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
       const needsFiles = config.mounts.some((mount) => mount.copyFromImage !== undefined);
       if (needsFiles && image && !context.handler.features.fillsVolumes) event(NOT_FILLED_WARNING);
+      this.#reportIgnoredKernelSettings(config);
       const id = await runtime.createContainer(context.sandboxId, config, ending);
       containerId = id;
       event({ container, type: "Normal", reason: "Created", message: "Container created" });
       await runtime.startContainer(id);
       event({ container, type: "Normal", reason: "Started", message: "Container started" });
       this.#failures.delete(name);
-      await this.#runPostStart(container, id);
+      await this.#runPostStart(container, id, abandoned);
     } catch (error) {
       if (ending.aborted && error === ending.reason) return; // The pod no longer needs the container.
       if (!(error instanceof RuntimeError) && !(error instanceof VolumeError)) throw error;
@@ -122,6 +135,12 @@ export class ContainerLifecycle {
     }
   }
 
+  /** Stops waiting for the running postStart hooks, so that their containers can be stopped. */
+  abandonPostStartHooks(): void {
+    this.#postStartWaits.abort();
+    this.#postStartWaits = new AbortController();
+  }
+
   async stop(action: Extract<PodAction, { kind: "stop-container" }>): Promise<void> {
     const { runtime, event, clock } = this.#dependencies;
     const { container, containerId } = action;
@@ -129,8 +148,13 @@ export class ContainerLifecycle {
     event({ container, type: "Normal", reason: "Killing", message });
     const startMs = clock.monotonicMs();
     const graceMs = Math.max(action.graceMs, MIN_GRACE_MS);
+    const { signal } = this.#options;
     // The time for preStop is part of the grace period.
-    const isDone = await this.#runHook(container, "preStop", { containerId, timeoutMs: graceMs });
+    const isDone = await this.#runHook(container, "preStop", {
+      containerId,
+      timeoutMs: graceMs,
+      signal,
+    });
     if (!isDone) {
       event({
         container,
@@ -139,7 +163,6 @@ export class ContainerLifecycle {
         message: "PreStopHook failed",
       });
     }
-    const { signal } = this.#options;
     await waitForExits(action.after ?? [], { runtime, clock, untilMs: startMs + graceMs, signal });
     if (signal.aborted) return; // The next agent stops the container.
     const leftMs = graceMs - (clock.monotonicMs() - startMs);
@@ -213,10 +236,25 @@ export class ContainerLifecycle {
     if (ignored.length > 0) event(notAppliedWarning(ignored));
   }
 
+  #reportIgnoredKernelSettings({ ulimits, networkSysctls }: ContainerConfig): void {
+    const { handler, pod, podIp } = this.#options.context();
+    const isSupported = handler.features.securityFields.includes("ulimits");
+    if (ulimits && !isSupported) this.#dependencies.event(notAppliedWarning([ULIMITS]));
+    if (networkSysctls && (!isSupported || pod.spec?.hostNetwork || isLoopback(podIp)))
+      this.#dependencies.event(notAppliedWarning([NETWORK_SYSCTLS]));
+  }
+
   /** Runs postStart. If it fails, the container is stopped and restarted according to its restart policy. */
-  async #runPostStart(container: Container, containerId: string): Promise<void> {
+  async #runPostStart(
+    container: Container,
+    containerId: string,
+    abandoned: AbortSignal,
+  ): Promise<void> {
+    if (!container.lifecycle?.postStart) return;
     const { runtime, event } = this.#dependencies;
-    if (await this.#runHook(container, "postStart", { containerId })) return;
+    const signal = AbortSignal.any([this.#options.signal, this.#options.ending, abandoned]);
+    const call = { containerId, timeoutMs: POST_START_TIMEOUT_MS, signal };
+    if ((await this.#runHook(container, "postStart", call)) || signal.aborted) return;
     const reason = "FailedPostStartHook";
     event({ container, type: "Warning", reason, message: "PostStartHook failed" });
     event({ container, type: "Normal", reason: "Killing", message: reason });
@@ -231,7 +269,7 @@ export class ContainerLifecycle {
   async #runHook(
     container: Container,
     kind: "postStart" | "preStop",
-    { containerId, timeoutMs }: { readonly containerId: string; readonly timeoutMs?: number },
+    call: Pick<LifecycleHandlerContext, "containerId" | "timeoutMs" | "signal">,
   ): Promise<boolean> {
     const hook = container.lifecycle?.[kind];
     if (!hook) return true;
@@ -240,10 +278,8 @@ export class ContainerLifecycle {
       runtime,
       clock,
       container,
-      containerId,
       podIp: this.#options.context().podIp,
-      signal: this.#options.signal,
-      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+      ...call,
     });
     if (failure === undefined) return true;
     logger.warn("lifecycle hook failed", { container: container.name, hook: kind, error: failure });

@@ -3,7 +3,7 @@
  * (status/generate.go). Pure.
  */
 import { allContainers } from "@sagong/api";
-import { HEALTH_CONDITION, healthConditionFields } from "@sagong/api/extensions";
+import { HEALTH_CONDITION, healthConditionFields, LOADING_DUMP } from "@sagong/api/extensions";
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { mayRestartAll } from "@sagong/api/types";
@@ -33,10 +33,7 @@ export function podConditions(observation: PodObservation, input: ConditionInput
       { status: sandbox && sandbox.isReady !== false && !isOver ? "True" : "False" },
     ],
     ["Initialized", checkInitialized(observation, input)],
-    [
-      "Ready",
-      containersReady.status === "True" ? checkReadinessGates(observation) : containersReady,
-    ],
+    ["Ready", checkReady(observation, containersReady)],
     ["ContainersReady", containersReady],
     ...restartAllConditions(observation, input.phase),
     ...disruptionConditions(observation),
@@ -148,13 +145,15 @@ function checkInitialized(
   return { status: "False", reason: "ContainersNotInitialized", message };
 }
 
-function checkReadinessGates({ pod, hasPendingDump }: PodObservation): Finding {
+function checkReady({ pod, hasPendingDump }: PodObservation, containersReady: Finding): Finding {
+  // This reason comes first, because it keeps clients away from a database that is still starting.
   if (hasPendingDump)
     return {
       status: "False",
-      reason: "LoadingDump",
+      reason: LOADING_DUMP,
       message: "the restored dump is not loaded yet",
     };
+  if (containersReady.status !== "True") return containersReady;
   const closed = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const condition = pod.status?.conditions?.find(({ type }) => type === conditionType);
     if (condition?.status === "True") return [];

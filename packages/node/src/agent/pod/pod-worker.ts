@@ -8,7 +8,7 @@
  */
 import { rmSync } from "node:fs";
 import type { Stored } from "@sagong/api";
-import { restartPolicyOf } from "@sagong/api/extensions";
+import { restartPolicyOf, runRequestOf } from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
@@ -147,6 +147,7 @@ export class PodWorker {
   }
 
   update(pod: Stored<Pod>): void {
+    if (runRequestOf(pod) !== runRequestOf(this.#pod)) this.#containers.abandonPostStartHooks();
     this.#allocation.setDesired(pod);
     this.requestSync();
   }

@@ -18,6 +18,7 @@ const run = (handler: LifecycleHandler, commands: (readonly string[])[] = []) =>
     clock: realClock(),
     container: { name: "c", env: [{ name: "A", value: "1" }] },
     containerId: "id",
+    timeoutMs: 30_000,
     podIp: "127.0.0.1",
     signal: new AbortController().signal,
   });

@@ -1,6 +1,6 @@
 /** Runs a container's postStart or preStop handler: exec, httpGet or sleep. */
 import type { Container, HTTPGetAction, LifecycleHandler } from "@sagong/api/gen/core-v1";
-import { type Clock, delay, errorText, hasCode } from "@sagong/base";
+import { type Clock, delay, errorText, hasCode, untilAborted } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { httpGet, type HttpGetOptions } from "./http-get.js";
 
@@ -10,23 +10,22 @@ export interface LifecycleHandlerContext {
   readonly container: Container;
   readonly containerId: string;
   readonly podIp: string;
-  readonly timeoutMs?: number;
-  /** Aborts a sleep or an HTTP request. */
+  readonly timeoutMs: number;
+  /** Aborts a sleep or an HTTP request. A command runs on until its container ends. */
   readonly signal: AbortSignal;
 }
-
-const DEFAULT_TIMEOUT_MS = 30_000;
 
 /** Resolves with undefined on success, or with a description of the failure. */
 export async function runLifecycleHandler(
   handler: LifecycleHandler,
   context: LifecycleHandlerContext,
 ): Promise<string | undefined> {
-  const timeoutMs = context.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+  const { timeoutMs } = context;
   try {
     if (handler.exec) {
       const command = handler.exec.command ?? [];
-      const result = await context.runtime.execSync(context.containerId, command, timeoutMs);
+      const run = context.runtime.execSync(context.containerId, command, timeoutMs);
+      const result = await untilAborted(run, context.signal);
       if (result.timedOut) {
         return `command "${command.join(" ")}" did not end within ${timeoutMs / 1000}s`;
       }
@@ -41,7 +40,7 @@ export async function runLifecycleHandler(
       return undefined;
     }
     if (handler.httpGet) {
-      await runHttpHook(handler.httpGet, { ...context, timeoutMs });
+      await runHttpHook(handler.httpGet, context);
       return undefined;
     }
     return "unsupported lifecycle handler: expected exec, httpGet or sleep";

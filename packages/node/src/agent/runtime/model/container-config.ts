@@ -1,4 +1,5 @@
 /** The settings from which a runtime creates a container. */
+import type { Ulimit } from "@sagong/api/extensions";
 import type { ResourceLimits } from "./resource-limits.js";
 
 export interface ContainerConfig {
@@ -35,6 +36,9 @@ export interface ContainerConfig {
   /** The pod's /etc/hosts, which replaces the machine's if the runtime has `hasOwnNames`. */
   readonly hostsPath?: string | undefined;
   readonly limits?: ResourceLimits;
+  /** Only a runtime with `ulimits` among its `securityFields` applies this field and the next. */
+  readonly ulimits?: readonly Ulimit[] | undefined;
+  readonly networkSysctls?: Readonly<Record<string, string>> | undefined;
   /** Undefined: the runtime's default user. */
   readonly user: ContainerUser | undefined;
   /**

@@ -16,7 +16,7 @@ import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-
 import { findDescendants } from "../proc-files.js";
 import { RuntimeError } from "../runtime.js";
 import { extractErrorMessage, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
-import type { ProcessSpec, RuntimeSpec } from "./spec/runtime-spec.js";
+import { type ProcessSpec, type RuntimeSpec, specText } from "./spec/runtime-spec.js";
 
 export interface ExecTarget {
   readonly id: string;
@@ -106,7 +106,7 @@ function prepareExecCommand(
   // `OciContainer.create` has written this JSON.
   const spec = JSON.parse(readFileSync(join(folder, "config.json"), "utf8")) as RuntimeSpec;
   const process: ProcessSpec = { ...spec.process, args, terminal };
-  writeFileSync(processFile, JSON.stringify(process), { mode: 0o600 });
+  writeFileSync(processFile, specText(process), { mode: 0o600 });
   return { place, pidFile, words: runc.execCommand(id, { processFile, pidFile }) };
 }
 

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 const PATH = "/proc/self/oom_score_adj";
-const NEVER_KILLED = -1_000;
+export const NEVER_KILLED = -1_000;
 const TRIAL_MS_MAX = 5_000;
 
 let known: number | undefined;

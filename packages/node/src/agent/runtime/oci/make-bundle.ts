@@ -15,6 +15,7 @@ import { mapMounts, idmapCommandPrefix } from "./idmapped-mounts.js";
 import { readUserFiles } from "./image-files.js";
 import type { PreparedImage } from "./images/oci-images.js";
 import { openKeptFiles } from "./kept-files.js";
+import { findHighestUlimits } from "./highest-ulimits.js";
 import { findLowestOomScore } from "./lowest-oom-score.js";
 import { allDevices, readDeviceSpec } from "./machine-devices.js";
 import type { Bundle } from "./oci-container.js";
@@ -74,6 +75,7 @@ export function makeBundle(config: ContainerConfig, place: BundleContext): Bundl
       processor: process.arch,
       capabilities: readOwnCapabilities("CapBnd"),
       lowestOomScore: findLowestOomScore(),
+      highestUlimits: config.ulimits && findHighestUlimits(),
       appArmor: readAppArmor(),
       hasUnifiedGroups: usesCgroupV2(),
     },

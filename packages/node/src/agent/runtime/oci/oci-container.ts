@@ -39,7 +39,7 @@ import { attachOci } from "./attach-oci.js";
 import { hasConmon } from "./monitor/conmon.js";
 import type { ContainerMonitor, StartedContainer } from "./monitor/container-monitor.js";
 import type { Runc } from "./runc.js";
-import type { RuntimeSpec } from "./spec/runtime-spec.js";
+import { type RuntimeSpec, specText } from "./spec/runtime-spec.js";
 
 export interface OciRecord extends ContainerRecord {
   readonly imageRef: string;
@@ -114,7 +114,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
     for (const [at, layer] of record.layers.entries()) {
       symlinkSync(layer, join(folder, "layers", String(at)));
     }
-    writeFileSync(join(folder, "config.json"), JSON.stringify(spec), { mode: 0o600 });
+    writeFileSync(join(folder, "config.json"), specText(spec), { mode: 0o600 });
     saveRecord(folder, record);
     const container = new OciContainer(folder, record, dependencies);
     container.#entrance = entrance;

@@ -85,6 +85,7 @@ const SECURITY_FIELDS: readonly string[] = [
   "seccompProfile",
   "procMount",
   "sysctls",
+  "ulimits",
 ];
 /**
  * Interval at which to rotate full logs, and to poll for exited containers whose monitor was

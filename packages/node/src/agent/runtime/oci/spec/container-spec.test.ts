@@ -1,6 +1,8 @@
+import { parseUlimits } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
 import type { ContainerConfig, ContainerSecurity } from "../../model/container-config.js";
 import { type SpecContext, containerSpec } from "./container-spec.js";
+import { specText } from "./runtime-spec.js";
 
 const config = (more: Partial<ContainerConfig> = {}): ContainerConfig => ({
   name: "c",
@@ -43,6 +45,22 @@ const capabilities = (security: ContainerSecurity): readonly string[] =>
   containerSpec(config({ security }), place()).process.capabilities.bounding;
 
 describe("containerSpec()", () => {
+  it("sets ulimits up to the highest that the agent may give", () => {
+    const ulimits = parseUlimits("nofile=10:9000,core=0:-1");
+    const machine = { ...place().machine, highestUlimits: { nofile: 500 } };
+    expect(specText(containerSpec(config({ ulimits }), place({ machine })))).toContain(
+      '"RLIMIT_NOFILE","soft":10,"hard":500},{"type":"RLIMIT_CORE","soft":0,"hard":18446744073709551615}',
+    );
+  });
+
+  it("sets network sysctls only in a pod's own network", () => {
+    const own = config({ networkSysctls: { "net.core.somaxconn": "9" } });
+    expect(containerSpec(own, place()).linux.sysctl).toEqual({});
+    expect(containerSpec(own, place({ namespaces: { network: "/n" } })).linux.sysctl).toEqual(
+      own.networkSysctls,
+    );
+  });
+
   it.each([
     [[], [], ["/run", "all"]],
     [[], ["one"], ["/run", "one"]],

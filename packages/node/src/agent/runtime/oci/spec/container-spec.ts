@@ -7,6 +7,7 @@
  * the agent has died. Paths are relative to `rootfs`, because mount(2) accepts at most one page of
  * options and an image may have hundreds of layers.
  */
+import type { Ulimit } from "@sagong/api/extensions";
 import type { ImageConfig } from "../../../../images/format/manifest.js";
 import { MASKED_PATHS, READ_ONLY_PATHS } from "../../masked-paths.js";
 import type { ContainerConfig, ContainerSecurity, Mount } from "../../model/container-config.js";
@@ -20,6 +21,7 @@ import type {
   DeviceSpec,
   MountSpec,
   NamespaceSpec,
+  RlimitSpec,
   RuntimeSpec,
 } from "./runtime-spec.js";
 import { seccompProfile } from "./seccomp-profile.js";
@@ -48,6 +50,8 @@ export interface SpecContext {
     readonly capabilities: bigint;
     /** The lowest OOM score adjustment that this agent may set. */
     readonly lowestOomScore: number;
+    /** The highest ulimits that this agent may set, by name. */
+    readonly highestUlimits?: Readonly<Record<string, number>> | undefined;
     /** Undefined if the kernel has no AppArmor. */
     readonly appArmor: AppArmor | undefined;
     /** Whether the machine uses control groups of version 2. */
@@ -83,6 +87,7 @@ export function containerSpec(config: ContainerConfig, place: SpecContext): Runt
       ...(oomScoreAdjust === undefined
         ? {}
         : { oomScoreAdj: Math.max(oomScoreAdjust, machine.lowestOomScore) }),
+      ...(config.ulimits && { rlimits: config.ulimits.map((one) => rlimitOf(one, place)) }),
       ...(appArmor === undefined ? {} : { apparmorProfile: appArmor }),
     },
     mounts: mountsOf(config, place),
@@ -101,13 +106,19 @@ export function containerSpec(config: ContainerConfig, place: SpecContext): Runt
       ...(place.cgroupsPath === undefined ? {} : { cgroupsPath: place.cgroupsPath }),
       resources: { devices: deviceRules(config, place.devices) },
       devices: place.devices,
-      sysctl: sandbox.sysctls ?? {},
+      // Without a network of its own, the container would change the machine.
+      sysctl: { ...(namespaces.network && config.networkSysctls), ...sandbox.sysctls },
       maskedPaths: isUnmasked ? [] : MASKED_PATHS,
       readonlyPaths: isUnmasked ? [] : READ_ONLY_PATHS,
       ...propagationOf(config.mounts),
       ...(seccomp ? { seccomp } : {}),
     },
   };
+}
+
+function rlimitOf({ name, soft, hard }: Ulimit, { machine }: SpecContext): RlimitSpec {
+  const highest = Math.min(hard, machine.highestUlimits?.[name] ?? hard);
+  return { type: `RLIMIT_${name.toUpperCase()}`, soft: Math.min(soft, highest), hard: highest };
 }
 
 function idMappings({

@@ -1,4 +1,6 @@
 /** The part of a bundle's config.json that the agent writes (OCI runtime specification 1.0.2). */
+import { UNLIMITED } from "@sagong/api/extensions";
+
 export interface RuntimeSpec {
   readonly ociVersion: string;
   readonly hostname?: string;
@@ -22,6 +24,13 @@ export interface ProcessSpec {
   readonly noNewPrivileges: boolean;
   readonly oomScoreAdj?: number;
   readonly apparmorProfile?: string;
+  readonly rlimits?: readonly RlimitSpec[];
+}
+
+export interface RlimitSpec {
+  readonly type: string;
+  readonly soft: number;
+  readonly hard: number;
 }
 
 export type CapabilitySet = "bounding" | "effective" | "permitted" | "inheritable" | "ambient";
@@ -75,4 +84,10 @@ export interface LinuxSpec {
   readonly uidMappings?: readonly IdMapping[];
   readonly gidMappings?: readonly IdMapping[];
   readonly seccomp?: object;
+}
+
+/** Returns JSON with the exact value of RLIM_INFINITY, which a JavaScript number cannot hold. */
+export function specText(spec: RuntimeSpec | ProcessSpec): string {
+  const unlimited = new RegExp(`(?<="(?:soft|hard)":)${UNLIMITED}`, "g");
+  return JSON.stringify(spec).replaceAll(unlimited, String(BigInt(UNLIMITED) - 1n));
 }
