@@ -40,6 +40,7 @@ export { patchIfUnchanged } from "./patch-if-unchanged.js";
 export { PendingWrites } from "./pending-writes.js";
 export { PodControl, type PodOwnerKind, type DesiredPod } from "./pod-control.js";
 export { PublishedService } from "./published-service.js";
+export { RequestLimit } from "./request-limit.js";
 export { RevisionHistory, type Revisions } from "./revision-history.js";
 export { runWithoutElection } from "./run-without-election.js";
 export { selectPods } from "./selected-pods.js";

@@ -3,10 +3,10 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Resource } from "@sagong/api";
-import { parseBackupSettings } from "@sagong/api/extensions";
+import { BACKUP, parseBackupSettings } from "@sagong/api/extensions";
 import { localVolume } from "@sagong/api/types";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
 import { ClaimRepository } from "./claim-repository.js";
 import { VolumeBackups, type VolumeBackupsDependencies } from "./volume-backups.js";
@@ -79,18 +79,13 @@ it("a failed retention is retried without new backups, which would push out the 
   expect(repository.removeOldSnapshots).toHaveBeenCalledTimes(2);
 });
 
-it("a snapshot with unreadable files is removed, so that no restore chooses it", async () => {
-  // The script stands for restic, and for `unshare` before it.
-  const script = `#!/bin/sh
-case "$*" in
-*" backup "*) echo "snapshot 4bba301e saved"; echo "error: read rows: input/output error" >&2; exit 3;;
-*) echo "$*" > ../called;;
-esac`;
+/** The script stands for restic, and for `unshare` before it. */
+function openWithScript(script: string): ClaimRepository {
   for (const name of ["restic", "unshare"]) {
     writeFileSync(join(dataDir, name), script);
     chmodSync(join(dataDir, name), 0o755);
   }
-  const repository = new ClaimRepository({
+  return new ClaimRepository({
     settings: parseBackupSettings({ ...ENTRIES, repository: dataDir }),
     namespace: KEY.namespace,
     claim: KEY.name,
@@ -101,6 +96,51 @@ esac`;
     clock: new VirtualClock(),
     signal: NEVER,
   });
+}
+
+/** Retries without end, with the output of restic 0.18.1 against MinIO. */
+function openRetrying(reason: string): ClaimRepository {
+  return openWithScript(`#!/bin/sh
+case "$*" in *" init") echo init > ../called; exit;; esac
+for n in 1 2 3; do echo "Stat(<config/>) returned error, retrying after $n.095s: Stat: ${reason}" >&2; done
+exec /bin/sleep 600`);
+}
+
+it("a missing bucket is created, although restic keeps retrying", async () => {
+  await openRetrying("The specified bucket does not exist").createIfMissing();
+  expect(readFileSync(join(dataDir, "called"), "utf8")).toBe("init\n");
+});
+
+it("the reason of restic's retries is reported without waiting for the timeout", async () => {
+  await expect(openRetrying("wrong signature").list()).rejects.toThrow(
+    /data: Stat: wrong signature$/,
+  );
+});
+
+it("hanging hooks of many claims do not delay another claim", async () => {
+  const pods = Array.from({ length: 40 }, (_, at) => ({
+    metadata: { namespace: "shop", annotations: { [BACKUP]: "keys" } },
+    spec: {
+      containers: [],
+      volumes: [{ name: "v", persistentVolumeClaim: { claimName: `c${at}` } }],
+    },
+  }));
+  const step = vi.spyOn(ClaimBackups.prototype, "step").mockReturnValue(new Promise(() => {}));
+  onTestFinished(() => step.mockRestore());
+  const dependencies: unknown = { clock: new VirtualClock(), assignedPods: () => pods };
+  const options = { dataDir, nodeName: "a", hostEnv: {} };
+  const backups = new VolumeBackups(options, dependencies as VolumeBackupsDependencies); // Only the queue runs.
+  for (const pod of pods) backups.onPodChange(pod);
+  await vi.waitFor(() => expect(step).toHaveBeenCalledTimes(pods.length));
+});
+
+it("a snapshot with unreadable files is removed, so that no restore chooses it", async () => {
+  const script = `#!/bin/sh
+case "$*" in
+*" backup "*) echo "snapshot 4bba301e saved"; echo "error: read rows: input/output error" >&2; exit 3;;
+*) echo "$*" > ../called;;
+esac`;
+  const repository = openWithScript(script);
   await expect(repository.save("pvc-1", "own", false)).rejects.toThrow("input/output error");
   expect(readFileSync(join(dataDir, "called"), "utf8")).toMatch(/ forget 4bba301e$/m);
 });

@@ -25,6 +25,7 @@ import {
   type BackupState,
   backupStateOf,
   parseBackupSettings,
+  RESTORE_ONLY,
 } from "@sagong/api/extensions";
 import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
 import { isBoundTo, LOCAL_PROVISIONER, nodeOfVolume } from "@sagong/api/types";
@@ -163,6 +164,7 @@ export class ClaimBackups {
 
   async #saveIfDue({ user, claim, folder, secret }: Observation, isForced: boolean): Promise<void> {
     const { clock, openRepository } = this.#dependencies;
+    if (user.secretName === RESTORE_ONLY) return;
     if (folder === undefined)
       throw new Error(`only volumes of the provisioner ${LOCAL_PROVISIONER} can be backed up`);
     if (!secret) throw new Error(`secret ${user.secretName} does not exist`);

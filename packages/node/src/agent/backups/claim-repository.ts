@@ -6,6 +6,7 @@ import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { BackupSnapshot } from "@sagong/client/agent";
+import type { RequestLimit } from "@sagong/client/controller";
 import { summarizeOutput } from "./output-tail.js";
 import {
   repositoryAddress,
@@ -19,6 +20,8 @@ export interface RepositoryPlace extends ResticPlace {
   readonly nodeName: string;
   /** The folders that an administrator has allowed as repositories. */
   readonly allowedFolders: readonly string[];
+  /** Limits the restic processes of several repositories. */
+  readonly limit?: RequestLimit | undefined;
 }
 
 /** An entry of `restic snapshots --json`. */
@@ -37,6 +40,9 @@ const TRANSFER_TIMEOUT_MS = 24 * 3_600_000;
 const CLAIM_TAG = "claim=";
 /** restic's exit code for a snapshot without some files. */
 const INCOMPLETE = 3;
+const MISSING = /unable to open config file.*(?:no such file|does not exist)|bucket does not exist/;
+/** restic 0.18 retries for 15 minutes to open a repository, even without a bucket or with a wrong key. */
+const CANNOT_OPEN = /bucket does not exist|(?:Stat\(<config\/\w*>\) returned error.*\n){3}/;
 
 export class ClaimRepository {
   readonly #place: RepositoryPlace;
@@ -137,15 +143,23 @@ export class ClaimRepository {
 
   /** Returns the output; undefined if the repository does not exist. */
   async #query(args: readonly string[]): Promise<string | undefined> {
-    const result = await this.#run({ args: [...args, "--no-lock"], timeoutMs: QUERY_TIMEOUT_MS });
-    const isMissing = /unable to open config file.*(?:no such file|does not exist)/;
-    if (result.code !== 0 && isMissing.test(result.stderr)) return undefined;
+    const result = await this.#run({
+      args: [...args, "--no-lock"],
+      timeoutMs: QUERY_TIMEOUT_MS,
+      stopsAt: CANNOT_OPEN,
+    });
+    if (result.code !== 0 && MISSING.test(result.stderr)) return undefined;
     this.#check("read", result);
     return result.stdout;
   }
 
+  #run(call: ResticCall): Promise<ResticResult> {
+    const run = (): Promise<ResticResult> => this.#runWithUnlock(call);
+    return this.#place.limit?.run(run) ?? run();
+  }
+
   /** `restic unlock` removes only the locks of ended processes, and locks older than 30 minutes. */
-  async #run(call: ResticCall): Promise<ResticResult> {
+  async #runWithUnlock(call: ResticCall): Promise<ResticResult> {
     const result = await runRestic(this.#place, call);
     if (result.code === 0 || !result.stderr.includes("is already locked")) return result;
     const unlock = { args: ["unlock"], timeoutMs: QUERY_TIMEOUT_MS };
@@ -155,7 +169,12 @@ export class ClaimRepository {
 
   #check(action: string, { code, stderr }: ResticResult): void {
     if (code === 0) return;
-    const reason = summarizeOutput(stderr.replace(/Is there a repository at.*/s, ""));
+    const reason = summarizeOutput(
+      stderr
+        .replace(/\{"message_type":"exit_error".*?"message":"(.*)"\}/, "$1")
+        .replaceAll(/^.* returned error, retrying after \S+ /gm, "")
+        .replace(/Is there a repository at.*/s, ""),
+    );
     throw new Error(`cannot ${action} ${this.address}: ${reason || `exit code ${code}`}`);
   }
 }

@@ -10,7 +10,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { BackupSettings } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
-import { OutputTail } from "./output-tail.js";
+import { SYSTEM_CALLS } from "../runtime/oci/monitor/system-calls.js";
+import { OutputTail, summarizeOutput } from "./output-tail.js";
 
 export interface ResticPlace {
   readonly settings: BackupSettings;
@@ -26,6 +27,8 @@ export interface ResticPlace {
 export interface ResticCall {
   readonly args: readonly string[];
   readonly timeoutMs: number;
+  /** restic is stopped as soon as its error output matches. */
+  readonly stopsAt?: RegExp;
   /** A folder in `volumes` whose content comes from a pod or from a repository. */
   readonly untrusted?: { readonly name: string; readonly access: "ro" | "rw" } | undefined;
 }
@@ -43,9 +46,16 @@ const STDOUT_MAX_BYTES = 16 * 1024 * 1024;
 const STDERR_MAX_BYTES = 64 * 1024;
 /** Time that restic has to remove its lock after SIGINT. */
 const STOP_MS = 3_000;
-/** Kernels before 5.10 ignore the option, so the script checks it. */
-const WITHOUT_LINKS = `mount --bind -o "$1,nosymfollow" "$0" "$0" && findmnt -no OPTIONS "$PWD/$0" | grep -q nosymfollow ||
-{ echo "Fatal: cannot mount the volume with nosymfollow, expected Linux 5.10 and util-linux 2.38" >&2; exit 1; }
+/** MS_REMOUNT, MS_BIND, MS_NOSYMFOLLOW, MS_NOSUID, MS_NODEV and MS_NOEXEC. MS_RDONLY is 1. */
+const REMOUNT_FLAGS = 32 | 4_096 | 256 | 2 | 4 | 8;
+/**
+ * mount(8) ignores the option before util-linux 2.38, so Perl then calls mount(2). Kernels before
+ * 5.10 ignore both, so the script checks the result.
+ */
+const WITHOUT_LINKS = `check() { findmnt -no OPTIONS "$PWD/$0" | grep -q nosymfollow; }
+remount() { perl -e 'syscall(${SYSTEM_CALLS[process.arch]?.mount ?? -1}, 0, $ARGV[0], 0, ${REMOUNT_FLAGS} + ($ARGV[1] eq "ro"), 0)' "$0" "$1"; }
+mount --bind -o "$1,nosymfollow" "$0" "$0" && { check || { remount "$1" && check; }; } ||
+{ echo "Fatal: cannot mount the volume with nosymfollow, expected Linux 5.10, and util-linux 2.38 or perl" >&2; exit 1; }
 shift; exec restic "$@"`;
 
 /** restic runs in the folder `volumes`. Rejects if it is missing, takes too long or is aborted. */
@@ -114,20 +124,23 @@ function environmentOf({ settings, searchPath }: ResticPlace, scratch: string): 
   return { ...Object.fromEntries(variables), PATH: searchPath, HOME: scratch, TMPDIR: scratch };
 }
 
-interface ProcessOptions extends Pick<ResticPlace, "clock" | "signal"> {
+interface ProcessOptions extends Pick<ResticPlace, "clock" | "signal">, ResticCall {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
-  readonly timeoutMs: number;
 }
 
 async function runToEnd(
   [program = "", ...args]: readonly string[],
-  { cwd, env, clock, signal, timeoutMs }: ProcessOptions,
+  { cwd, env, clock, signal, timeoutMs, stopsAt }: ProcessOptions,
 ): Promise<ResticResult> {
   const child = spawn(program, args, { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
   const stdout = new OutputTail(child.stdout, STDOUT_MAX_BYTES);
   const stderr = new OutputTail(child.stderr, STDERR_MAX_BYTES);
+  // After SIGINT, restic reports only the interruption.
+  let beforeStop: string | undefined;
   const stop = (): void => {
+    if (beforeStop !== undefined) return;
+    beforeStop = stderr.text;
     child.kill("SIGINT");
     timers.push(clock.schedule(STOP_MS, kill));
   };
@@ -143,6 +156,9 @@ async function runToEnd(
     }),
   ];
   signal.addEventListener("abort", stop);
+  child.stderr.on("data", () => {
+    if (stopsAt?.test(stderr.text)) stop();
+  });
   try {
     const code = await new Promise<number>((done, fail) => {
       child.once("close", (exitCode) => done(exitCode ?? 1));
@@ -152,9 +168,12 @@ async function runToEnd(
       });
     });
     signal.throwIfAborted();
+    const errors = beforeStop ?? stderr.text;
     if (isLate)
-      throw new Error(`restic did not end within ${timeoutMs / 1_000} s: ${stderr.summary}`);
-    return { code, stdout: stdout.text, stderr: stderr.text };
+      throw new Error(
+        `restic did not end within ${timeoutMs / 1_000} s: ${summarizeOutput(errors)}`,
+      );
+    return { code: beforeStop === undefined ? code : 1, stdout: stdout.text, stderr: errors };
   } finally {
     signal.removeEventListener("abort", stop);
     for (const timer of timers) timer.cancel();

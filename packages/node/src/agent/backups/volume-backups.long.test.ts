@@ -12,7 +12,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import {
   NODES,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
@@ -111,6 +111,13 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     await cluster.until("db", (pod) => expect(readyOf(pod)).toMatchObject({ status: "True" }));
     expect(readFileSync(join(folder, "loaded"), "utf8")).toBe("the dump\n");
     expect(existsSync(join(folder, "rows"))).toBe(false);
+  });
+
+  it("work with a mount that ignores nosymfollow, as util-linux before 2.38 does", async () => {
+    const script = '#!/bin/sh\nexec /bin/mount "$1" "$2" "${3%,nosymfollow}" "$4" "$5"';
+    writeFileSync(join(cluster.dataDir, "mount"), script, { mode: 0o755 });
+    const repository = openRepository("right", `${cluster.dataDir}:${process.env["PATH"]}`);
+    expect(await repository.save(basename(folder), "uid", false)).toMatch(/^\w{8}$/);
   });
 
   it("name a wrong password and a missing restic", async () => {

@@ -15,7 +15,7 @@ import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
-import { WorkQueue } from "@sagong/client/controller";
+import { RequestLimit, WorkQueue } from "@sagong/client/controller";
 import type { NodeAgentOptions } from "../agent-options.js";
 import { volumeFolder } from "../storage/volume-folder.js";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
@@ -39,8 +39,10 @@ type ClaimKey = { readonly namespace: string; readonly name: string };
 
 /** The interval at which the Secret and the claim are read again. */
 const POLL_MS = 30_000;
-/** Claims that are processed at once. */
-const WORKERS = 16;
+/** Each claim of a pod has its own worker, so that a hanging hook delays no other claim. */
+const WORKERS = Number.POSITIVE_INFINITY;
+/** The most restic processes for backups at once. Queries and restores of a user never wait for them. */
+const RESTIC_RUNS_MAX = 16;
 
 export class VolumeBackups {
   readonly #options: Options;
@@ -48,6 +50,7 @@ export class VolumeBackups {
   readonly #claims = new Map<string, { readonly key: ClaimKey; readonly backups: ClaimBackups }>();
   readonly #queue: WorkQueue;
   readonly #mutex = new KeyMutex();
+  readonly #resticRuns = new RequestLimit(RESTIC_RUNS_MAX);
   readonly #closing = new AbortController();
 
   constructor(options: Options, dependencies: VolumeBackupsDependencies) {
@@ -168,13 +171,18 @@ export class VolumeBackups {
         ...this.#options,
         ...this.#dependencies,
         signal,
-        openRepository: (settings) => this.#openRepository(key, settings, signal),
+        openRepository: (settings) => this.#openRepository(key, settings, signal, this.#resticRuns),
       });
     this.#claims.set(keyText(key), { key, backups });
     return backups;
   }
 
-  #openRepository(key: ClaimKey, settings: BackupSettings, signal: AbortSignal): ClaimRepository {
+  #openRepository(
+    key: ClaimKey,
+    settings: BackupSettings,
+    signal: AbortSignal,
+    limit?: RequestLimit,
+  ): ClaimRepository {
     const { dataDir, nodeName, hostEnv } = this.#options;
     const { clock, node } = this.#dependencies;
     return new ClaimRepository({
@@ -187,6 +195,7 @@ export class VolumeBackups {
       searchPath: hostEnv["PATH"],
       clock,
       signal,
+      limit,
     });
   }
 
