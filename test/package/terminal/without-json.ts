@@ -6,7 +6,8 @@ export const WITHOUT_JSON: Readonly<Record<string, string>> = {
   "It makes a change, and its exit code is the result":
     "stop, upgrade, uninstall, cp, edit, delete, wait, token delete, rollout undo, rollout restart, rollout pause, rollout resume, dev stop, dev start, dev restart, dev down, image pull, image push, image load, image save, image rm, image prune, image unpack, image build, image build-from-folder",
   "It makes a change, which `releases` or `backup list` reports":
-    "deploy, rollback, backup now, backup restore",
+    "deploy, rollback, backup now, backup restore, backup restore-volumes",
+  "It is a test, and its exit code is the result": "backup rehearse",
   "It prints one value": "token create",
   "It writes a file in another language": "import, operator, types, completion, envtest",
 };

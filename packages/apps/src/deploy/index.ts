@@ -1,5 +1,6 @@
 /** Releases a project on servers. */
 export { type AppState, type AppVolume, chooseVolumes, isLive } from "./backups/app-volumes.js";
+export { clusterFlags } from "./backups/cluster-flags.js";
 export { askNode, listSnapshots, readAppState } from "./backups/node-requests.js";
 export {
   chooseSnapshot,
@@ -8,6 +9,7 @@ export {
   restoreWarnings,
   type VolumeRestore,
 } from "./backups/plan-restore.js";
+export { rehearsalNamespace, rehearseRestore } from "./backups/rehearse-restore.js";
 export {
   downloadBackups,
   type RestoreRun,

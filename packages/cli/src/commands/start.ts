@@ -293,7 +293,7 @@ function declareFlags(io: Io): Program {
     .option("--single", "run everything in one process", false)
     .option(
       "--restore-from <backup>",
-      "begin a new cluster with the data of a backup: a file of `sagong backup save`, or a folder of `sagong kv backup`",
+      "begin a new cluster with the data of a backup: a file of `sagong backup save-cluster`, or a folder of `sagong kv backup`",
     )
     .option(
       "--refill-members",

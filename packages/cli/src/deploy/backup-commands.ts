@@ -1,12 +1,14 @@
-/** `sagong backup now`, `list` and `restore`: the backups of an app's volumes. */
+/** `sagong backup now`, `list`, `restore-volumes` and `rehearse`: the backups of an app's volumes. */
 import { randomUUID } from "node:crypto";
-import { timeText } from "@sagong/api/meta";
+import { statSync } from "node:fs";
+import { humanDuration, timeText } from "@sagong/api/meta";
 import {
   type AppState,
   type AppVolume,
   askNode,
   chooseSnapshot,
   chooseVolumes,
+  clusterFlags,
   type DeployedProjectFlags,
   DeployLease,
   downloadBackups,
@@ -15,6 +17,8 @@ import {
   listSnapshots,
   placeVolumes,
   readAppState,
+  rehearsalNamespace,
+  rehearseRestore,
   type ReleaseFlags,
   restoreLine,
   type RestoreRun,
@@ -93,20 +97,23 @@ export const backupListCommand: Command = async (args, io) => {
 };
 
 export const backupRestoreCommand: Command = (args, io) => {
-  const program = addReleaseFlags(createProgram("sagong backup restore", io))
+  const program = addRestoreFlags(createProgram("sagong backup restore-volumes", io))
     .description(
       "Restore the volumes of a deployed app, and restart their pods. The volumes of a lost server move to another one. The previous data is kept.",
     )
-    .argument(...VOLUMES)
-    .option("--server <node>", "node for the volumes (default: their own, if it answers)")
-    .option("--from <backup>", "backup of sagong backup list, for one volume (default: the last)")
-    .option("--files", "restore the files, even if there is a dump and a restore hook")
     .addHelpText(
       "after",
-      "\nExamples:\n  sagong backup restore\n  sagong backup restore data --server b --from 4bba301e",
+      "\nExamples:\n  sagong backup restore-volumes\n  sagong backup restore-volumes data --server b --from 4bba301e",
     );
   return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
     const flags = program.opts<RestoreFlags>();
+    const file = program.args.find(
+      (name) => /[./]/.test(name) && statSync(name, { throwIfNoEntry: false })?.isFile(),
+    );
+    if (file !== undefined)
+      throw new CommandError(
+        `${file} is a file, expected the name of a volume. To restore a cluster, give the file to --restore-from of sagong start or sagong init`,
+      );
     return withTarget(await knownTarget(flags, io), io, async ({ session }) => {
       const interruptible = withSignal(session, io.signal);
       const app = await readAppState(interruptible);
@@ -115,16 +122,69 @@ export const backupRestoreCommand: Command = (args, io) => {
       for (const restore of restores) io.out(`  ${escapeLine(restoreLine(restore))}\n`);
       io.out("The pods of these volumes restart, and no longer see later changes.\n");
       for (const warning of restoreWarnings(app, restores)) io.out(`${escapeLine(warning)}\n`);
-      if (!flags.yes && !(canAsk(io) && (await askYesOrNo("Continue?", io)))) {
-        say("Nothing was changed. To go ahead without the question, add --yes");
-        return EXIT_FAILURE;
-      }
+      if (!(await confirm(flags, io, say))) return EXIT_FAILURE;
       await runRestore(session, { app, restores, say, timeoutMs: flags.timeout ?? TIMEOUT_MS });
       io.out(`Restored ${restores.map(({ claimName }) => claimName).join(", ")}.\n`);
       return EXIT_OK;
     });
   });
 };
+
+export const backupRehearseCommand: Command = (args, io) => {
+  const program = addRestoreFlags(createProgram("sagong backup rehearse", io))
+    .description(
+      "Restore the volumes of a deployed app into a scratch namespace, and run the restore hooks there. The app and its backups stay unchanged.",
+    )
+    .option("--keep", "keep the scratch namespace, to look at the data")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  sagong backup rehearse\n  sagong backup rehearse data --keep",
+    );
+  return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
+    const { keep = false, ...flags } = program.opts<RestoreFlags & { readonly keep?: boolean }>();
+    const choice = await knownTarget(flags, io);
+    return withTarget(choice, io, async (cluster) => {
+      const { session } = cluster;
+      const interruptible = withSignal(session, io.signal);
+      const app = await readAppState(interruptible);
+      const restores = await planRestores(interruptible, app, { names: program.args, flags });
+      const scratch = rehearsalNamespace(session.namespace);
+      const lineOf = (one: VolumeRestore): string =>
+        escapeLine(restoreLine({ ...one, node: undefined }));
+      io.out(`Rehearse in the namespace ${scratch}, in place of any earlier rehearsal:\n`);
+      for (const restore of restores) io.out(`  ${lineOf(restore)}\n`);
+      io.out("The app keeps running. These servers need disk space and memory for the copies.\n");
+      if (!(await confirm(flags, io, say))) return EXIT_FAILURE;
+      const timeoutMs = flags.timeout ?? TIMEOUT_MS;
+      const volumes = await rehearseRestore(session, { app, restores, say, timeoutMs, keep });
+      for (const one of volumes)
+        io.out(`Restored ${lineOf(one)}, in ${humanDuration(one.durationMs)}\n`);
+      if (!keep) return EXIT_OK;
+      const where = clusterFlags(choice, cluster);
+      io.out("To look at the data:\n");
+      for (const { claimName, part, pod, path, target } of volumes) {
+        const shell = `sagong exec${where} -n ${scratch} -it ${pod.metadata.name} -- sh`;
+        io.out(`  ${claimName}: ${escapeLine(part === "dump" ? shell : `${path} on ${target}`)}\n`);
+      }
+      io.out(`To remove it: sagong delete${where} namespace ${scratch}\n`);
+      return EXIT_OK;
+    });
+  });
+};
+
+function addRestoreFlags(program: Program): Program {
+  return addReleaseFlags(program)
+    .argument(...VOLUMES)
+    .option("--server <node>", "node for the volumes (default: their own, if it answers)")
+    .option("--from <backup>", "backup of sagong backup list, for one volume (default: the last)")
+    .option("--files", "restore the files, even if there is a dump and a restore hook");
+}
+
+async function confirm({ yes }: RestoreFlags, io: Io, say: RestoreRun["say"]): Promise<boolean> {
+  if (yes || (canAsk(io) && (await askYesOrNo("Continue?", io)))) return true;
+  say("Nothing was changed. To go ahead without the question, add --yes");
+  return false;
+}
 
 async function planRestores(
   session: Session,

@@ -68,7 +68,7 @@ export async function readArchive(path: string, snapshotPath?: string): Promise<
     throw new Error(`it contains no ${record ? SNAPSHOT : RECORD}`);
   } catch (error) {
     throw new ClusterError(
-      `Cannot restore ${path}: ${errorText(error)}; expected a file of \`sagong backup save\``,
+      `Cannot restore ${path}: ${errorText(error)}; expected a file of \`sagong backup save-cluster\``,
       { cause: error },
     );
   }

@@ -15,6 +15,8 @@ export interface AppState {
 }
 
 export interface AppVolume extends SavedClaim {
+  /** The pod that asks for the backups. */
+  readonly pod: Pod;
   readonly claim: Stored<PersistentVolumeClaim>;
   /** Undefined if the claim is not bound, or if a restore was interrupted. */
   readonly volume: Stored<PersistentVolume> | undefined;
@@ -23,7 +25,9 @@ export interface AppVolume extends SavedClaim {
 
 /** `names` are names of claims or of a pod's volumes. Default: all. Throws `CommandError`. */
 export function chooseVolumes(app: AppState, names: readonly string[]): readonly AppVolume[] {
-  const saved = app.pods.filter((pod) => !hasEnded(pod)).flatMap(savedClaimsOf);
+  const saved = app.pods
+    .filter((pod) => !hasEnded(pod))
+    .flatMap((pod) => savedClaimsOf(pod).map((claim) => ({ ...claim, pod })));
   const all = app.claims.flatMap((claim): readonly AppVolume[] => {
     const users = saved.filter(({ claimName }) => claimName === claim.metadata.name);
     const user = users.find(({ dump }) => dump !== undefined) ?? users[0];

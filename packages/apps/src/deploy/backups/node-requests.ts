@@ -90,6 +90,6 @@ async function isAnswering(session: Session, node: Stored<Node>): Promise<boolea
   }
 }
 
-function proxyPath(name: string): string {
+export function proxyPath(name: string): string {
   return resourcePath(NODES, { name, subresource: "proxy" });
 }

@@ -38,17 +38,20 @@ const POLL_MS = 250;
 const LOAD_FAILURE_MS = 60_000;
 
 export async function downloadBackups(session: Session, run: RestoreRun): Promise<void> {
-  for (const restore of run.restores) {
-    const { claimName, target, snapshot, part } = restore;
-    run.say(`Downloading the backup of ${claimName} to ${target}`);
-    await askNode(session, target, {
-      action: "stage",
-      ...(await repositoryOf(session, restore)),
-      volume: volumeNameOf(restore),
-      snapshot: snapshot.id,
-      part,
-    });
-  }
+  for (const restore of run.restores)
+    await downloadBackup(session, restore, { volume: volumeNameOf(restore), say: run.say });
+}
+
+/** The data then waits beside the folder of the PersistentVolume `volume`. */
+export async function downloadBackup(
+  session: Session,
+  restore: VolumeRestore,
+  { volume, say }: Pick<RestoreRun, "say"> & { readonly volume: string },
+): Promise<void> {
+  const { claimName, target, snapshot, part } = restore;
+  say(`Downloading the backup of ${claimName} to ${target}`);
+  const source = { ...(await repositoryOf(session, restore)), snapshot: snapshot.id, part };
+  await askNode(session, target, { action: "stage", ...source, volume });
 }
 
 /** After a failure, the volumes that were not swapped are attached again. */
@@ -84,31 +87,39 @@ export async function swapVolumes(session: Session, run: RestoreRun): Promise<vo
   }
 }
 
-/** Waits until a pod of each volume is ready. Loading a dump may take longer than the timeout. */
 export async function waitForPods(session: Session, run: RestoreRun): Promise<void> {
+  const hasController = (pod: Pod): boolean => Boolean(pod.metadata.ownerReferences?.length);
+  for (const { claimName } of run.restores)
+    if (podsUsing(run.app.pods, [claimName]).some(hasController))
+      await waitForPod(session, claimName, run);
+}
+
+/** Waits until a pod of the claim is ready. Loading a dump may take longer than the timeout. */
+export async function waitForPod(
+  session: Session,
+  claimName: string,
+  run: RestoreRun,
+): Promise<void> {
   const { calls, clock, namespace, signal } = session;
-  for (const { claim, claimName } of run.restores) {
-    const hasController = (pod: Pod): boolean => Boolean(pod.metadata.ownerReferences?.length);
-    if (!podsUsing(run.app.pods, [claimName]).some(hasController)) continue;
-    run.say(`Waiting for the pod of ${claimName}`);
-    let [startMs, workingMs] = [clock.monotonicMs(), clock.monotonicMs()];
-    for (; ; await sleep(clock, POLL_MS, signal)) {
-      const pods = podsUsing((await calls.list(PODS, { namespace })).items, [claimName]);
-      if (pods.some((pod) => isTrue(pod, "Ready"))) break;
-      const { reason, detail } = backupStateOf(await calls.get(CLAIMS, keyOf(claim))) ?? {};
-      const nowMs = clock.monotonicMs();
-      const isRunning = pods.some((pod) => isTrue(pod, "ContainersReady"));
-      if (reason === "LoadingDump" && isRunning) startMs = nowMs;
-      if (reason !== "LoadFailed" || !isRunning) workingMs = nowMs;
-      if (nowMs - workingMs > Math.min(LOAD_FAILURE_MS, run.timeoutMs))
-        throw new CommandError(
-          `the dump of ${claimName} is not loaded, and the node keeps trying: ${detail}`,
-        );
-      if (nowMs - startMs > run.timeoutMs && workingMs === nowMs)
-        throw new CommandError(
-          `${claimName} is restored, but its pod is not ready: see sagong why -n ${namespace}`,
-        );
-    }
+  const key = { namespace, name: claimName };
+  run.say(`Waiting for the pod of ${claimName}`);
+  let [startMs, workingMs] = [clock.monotonicMs(), clock.monotonicMs()];
+  for (; ; await sleep(clock, POLL_MS, signal)) {
+    const pods = podsUsing((await calls.list(PODS, { namespace })).items, [claimName]);
+    if (pods.some((pod) => isTrue(pod, "Ready"))) break;
+    const { reason, detail } = backupStateOf(await calls.get(CLAIMS, key)) ?? {};
+    const nowMs = clock.monotonicMs();
+    const isRunning = pods.some((pod) => isTrue(pod, "ContainersReady"));
+    if (reason === "LoadingDump" && isRunning) startMs = nowMs;
+    if (reason !== "LoadFailed" || !isRunning) workingMs = nowMs;
+    if (nowMs - workingMs > Math.min(LOAD_FAILURE_MS, run.timeoutMs))
+      throw new CommandError(
+        `the dump of ${claimName} is not loaded after several attempts: ${detail}`,
+      );
+    if (nowMs - startMs > run.timeoutMs && workingMs === nowMs)
+      throw new CommandError(
+        `${claimName} is restored, but its pod is not ready: see sagong why -n ${namespace}`,
+      );
   }
 }
 
@@ -199,7 +210,7 @@ async function attachPreviousVolume(
     : `${claimName} has its previous volume again`;
 }
 
-async function poll(
+export async function poll(
   { clock, signal }: Session,
   { timeoutMs, what }: { readonly timeoutMs: number; readonly what: string },
   isDone: () => Promise<boolean>,

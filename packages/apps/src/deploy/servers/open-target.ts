@@ -101,7 +101,12 @@ function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubecon
   }
 }
 
-function chooseServerList({ folder, environment, servers, replace }: TargetChoice): ServerList {
+export function chooseServerList({
+  folder,
+  environment,
+  servers,
+  replace,
+}: TargetChoice): ServerList {
   const own = readServerList(folder, environment);
   // A replacement belongs to the cluster that the environment uses already.
   const isOwn = own.servers.length > 0 || (servers.length > 0 && replace === undefined);

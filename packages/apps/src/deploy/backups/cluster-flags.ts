@@ -1,0 +1,18 @@
+import { dirname, join, relative } from "node:path";
+import { quoteIfNeeded } from "@sagong/base";
+import { chooseServerList, type Target, type TargetChoice } from "../servers/open-target.js";
+import { serverListPath } from "../servers/server-list.js";
+
+/** The flags that lead commands such as `sagong exec` to the project's cluster, each after a space. */
+export function clusterFlags(choice: TargetChoice, { servers }: Target): string {
+  const { context } = choice.flags;
+  const kubeconfig = servers.length > 0 ? serversKubeconfig(choice) : choice.flags.kubeconfig;
+  return Object.entries({ kubeconfig, context })
+    .map(([name, value]) => (value === undefined ? "" : ` --${name} ${quoteIfNeeded(value)}`))
+    .join("");
+}
+
+function serversKubeconfig(choice: TargetChoice): string {
+  const folder = dirname(serverListPath(chooseServerList(choice)));
+  return relative(".", join(choice.folder, folder, "kubeconfig"));
+}
