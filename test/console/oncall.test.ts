@@ -257,7 +257,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await incidents.getByRole("link", { name: "node/node-2" }).click();
     await page.getByRole("heading", { name: "node-2", exact: true }).waitFor();
     await page.getByText(/has not reported its status for .*, since 20.*Z/).waitFor();
-    await page.getByText(/its pods are replaced on other nodes in/).waitFor();
+    await page.getByText(/it has no pods/).waitFor();
     await page.getByText(/systemctl restart sagong/).waitFor();
     process.kill(agent, "SIGCONT");
     await page.getByText("node/node-2 is ready").waitFor();

@@ -182,6 +182,7 @@ export {
 export { releasePartOf } from "./deploy/release-parts.js";
 export {
   RELEASE,
+  RELEASE_MANAGER,
   RELEASED_BY,
   type ReleaseFailure,
   type ReleaseSummary,
@@ -228,4 +229,4 @@ export {
   WIREGUARD_PORT,
 } from "./pod-tunnels.js";
 export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.js";
-export { ALL_PORTS, allPortsError, NAMES_SERVICE } from "./stable-address.js";
+export { ALL_PORTS, allPortsError, NAMES_SERVICE, PLACEHOLDER_PORT } from "./stable-address.js";

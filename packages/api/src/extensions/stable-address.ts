@@ -9,6 +9,8 @@ import { ON_DEMAND } from "./scale-to-zero.js";
 export const ALL_PORTS = "sagong.dev/all-ports";
 /** On a pod: the pod's names lead to the cluster IP of this Service of its namespace. */
 export const NAMES_SERVICE = "sagong.dev/names-service";
+/** The API requires a port, so a Service with `ALL_PORTS` may list only this one. Nothing listens there. */
+export const PLACEHOLDER_PORT = { name: "none", number: 9 } as const;
 
 /** Undefined unless the Service has an annotation that cannot be carried out. */
 export function allPortsError({ metadata }: Pick<Service, "metadata">): string | undefined {

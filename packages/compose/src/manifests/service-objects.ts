@@ -3,7 +3,7 @@
  * Pure.
  */
 import type { KubeObject } from "@sagong/api";
-import { ALL_PORTS } from "@sagong/api/extensions";
+import { ALL_PORTS, PLACEHOLDER_PORT } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { StableAddress, Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
@@ -63,8 +63,7 @@ function composeServices(
   return [headless, published];
 }
 
-/** The API requires a port of a Service that has an address. Nothing listens on the discard port. */
-const PLACEHOLDER: WorkloadPort = { number: 9, protocol: "TCP", name: "none", isPublic: false };
+const PLACEHOLDER: WorkloadPort = { ...PLACEHOLDER_PORT, protocol: "TCP", isPublic: false };
 
 function stableService(
   name: string,

@@ -14,7 +14,8 @@ it("names the field that a release has changed, and not its digest", async () =>
   const versions = { before: released("one"), object: released("two") };
   const changes = [{ resource: DEPLOYMENTS, name: "web", revision: 2, ...versions }];
   // The list needs no other call.
-  const session = { calls: { json: async () => ({ changes }) } } as unknown as ObjectSession;
+  const calls = { json: async () => ({ changes }), list: async () => ({ items: [] }) };
+  const session = { calls } as unknown as ObjectSession;
   expect(await readLatestChanges(session, { namespace: "shop", limit: 1 })).toMatchObject([
     { text: "spec.template.spec.containers[web].image: one → two" },
   ]);

@@ -6,6 +6,10 @@ import type { Answer } from "../why/answer.js";
 
 export interface ProjectRelease extends ReleaseSummary {
   readonly namespace: string;
+  /** By the cluster's clock. */
+  readonly createdAt: string;
+  /** Revision of the record's last write, which ends a finished release. */
+  readonly revision: number;
 }
 
 /** After this time, only `sagong releases` shows a failure. */
@@ -21,7 +25,9 @@ export async function readReleases(
     return items
       .flatMap((secret) => {
         const summary = releaseSummaryOf(secret);
-        return summary ? { ...summary, namespace: secret.metadata.namespace ?? "" } : [];
+        const { namespace: own = "", creationTimestamp: createdAt = "" } = secret.metadata;
+        const revision = Number(secret.metadata.resourceVersion);
+        return summary ? { ...summary, namespace: own, createdAt, revision } : [];
       })
       .toSorted((a, b) => b.number - a.number);
   } catch (error) {

@@ -10,6 +10,8 @@ import type { Secret } from "../../gen/core-v1.js";
 export const RELEASE = "sagong.dev/release";
 /** Label of the objects that releases have created. Its value is the project's namespace. */
 export const RELEASED_BY = "sagong.dev/released-by";
+/** Field manager of the writes of a release. */
+export const RELEASE_MANAGER = "sagong-deploy";
 /** Annotation of a released pod template. It tells the new pods of a workload from the old ones. */
 export const TEMPLATE_DIGEST = "sagong.dev/template-digest";
 

@@ -1,6 +1,6 @@
 /** Compares the objects of a release with the cluster. */
 import { isApiError, type KubeObject } from "@sagong/api";
-import { RELEASED_BY } from "@sagong/api/extensions";
+import { RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
 import { changedFields } from "@sagong/api/patch";
 import { errorText, escapeLine } from "@sagong/base";
 import type { ManifestTarget } from "@sagong/client/objects";
@@ -19,7 +19,7 @@ import type { PlannedObject, ReleaseMode } from "./plan-stages.js";
 import type { RenderedObject } from "./render-release.js";
 
 export const RELEASE_WRITER: PlanWriter = {
-  fieldManager: "sagong-deploy",
+  fieldManager: RELEASE_MANAGER,
   replacement: { propagationPolicy: "Background", ms: 120_000 },
 };
 const CONCURRENCY = 8;

@@ -13,6 +13,16 @@ function lostNode(timeAdded: string): KubeObject {
     status: { conditions: [{ type: "Ready", status: "Unknown", lastTransitionTime: since }] },
   } as KubeObject;
 }
+
+function podOf(kind: string, tolerationSeconds: number): KubeObject {
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { namespace: "shop", name: kind, ownerReferences: [{ kind }] },
+    spec: { nodeName: "b", tolerations: [{ operator: "Exists", tolerationSeconds }] },
+  } as unknown as KubeObject;
+}
+
 const LEASE = {
   apiVersion: "coordination.k8s.io/v1",
   kind: "Lease",
@@ -43,10 +53,23 @@ it("says how to restart a stopped node", () => {
 
 it("says since when a node is unreachable, and when its pods are replaced", () => {
   const node = lostNode("2026-01-01T00:08:50Z");
-  expect(explainFirstObject(NODES, { objects: [node, LEASE] }).text).toBe(
+  expect(explainFirstObject(NODES, { objects: [node, LEASE, podOf("ReplicaSet", 300)] }).text).toBe(
     "is not ready: its kubelet has not reported its status for 119s, since 2026-01-01T00:08:00Z; its pods are replaced on other nodes in 3m50s",
   );
-  expect(explainFirstObject(NODES, { objects: [lostNode("2026-01-01T00:04:00Z")] }).text).toBe(
+  expect(
+    explainFirstObject(NODES, {
+      objects: [lostNode("2026-01-01T00:04:00Z"), podOf("ReplicaSet", 300)],
+    }).text,
+  ).toBe(
     "is not ready: its kubelet has not reported its status for over 70s; its pods have been replaced on other nodes, except those of stateful sets",
   );
+});
+
+it("uses the pods' own tolerations, and says how to replace a server of sagong deploy", () => {
+  const metadata = { name: "b", annotations: { "sagong.dev/heartbeat-timeout": "10s" } };
+  const node = { ...lostNode("2026-01-01T00:08:50Z"), metadata };
+  const objects = [node, podOf("ReplicaSet", 5), podOf("StatefulSet", 300)];
+  const { text, help } = explainFirstObject(NODES, { objects });
+  expect(text).toContain("its pods have been replaced");
+  expect(help?.[0]).toContain("sagong deploy --replace b USER@HOST");
 });

@@ -2,17 +2,17 @@
  * Explains a node that no longer reports. Says when the reports stopped, what happens to its pods,
  * and what to do. Pure.
  */
-import { LEASES, type Stored } from "@sagong/api";
-import type { Node } from "@sagong/api/gen/core-v1";
+import { LEASES, matchesTaint, PODS, type Stored } from "@sagong/api";
+import { HEARTBEAT_TIMEOUT } from "@sagong/api/extensions";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
+import { hasEnded } from "@sagong/api/types";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 
 /** Namespace of the leases that kubelets renew every few seconds. */
 const LEASE_NAMESPACE = "kube-node-lease";
 const UNREACHABLE = "node.kubernetes.io/unreachable";
-/** Toleration that the API server adds to pods without one of their own. */
-const TOLERATION_MS = 300_000;
 
 /** `reportedAt`: time of the last change of the node's Ready condition. */
 export function explainLostNode(
@@ -30,19 +30,46 @@ export function explainLostNode(
   const text = `is not ready: its kubelet has not reported its status for ${silence}${podsText(facts, node)}`;
   return problemAnswer(nameOf("node", node), text, {
     field: "status.conditions[type=Ready]",
-    help: [startHelp(node), `if the machine is gone for good: ${removeNodeCommand(node)}`],
+    help: [
+      isDeployedServer(node) ? replaceHelp(name) : startHelp(node),
+      `if the machine is gone for good: ${removeNodeCommand(node)}`,
+    ],
   });
 }
 
-function podsText(facts: Facts, { spec }: Node): string {
+/** `sagong deploy` sets this annotation as soon as a project has two servers. */
+function isDeployedServer({ metadata }: Node): boolean {
+  return metadata.annotations?.[HEARTBEAT_TIMEOUT] !== undefined;
+}
+
+/** One line has both cases, because `sagong status` shows only the first advice. */
+function replaceHelp(name: string): string {
+  return `check that ${name} runs and has a network; if it is lost or reinstalled: sagong deploy --replace ${name} USER@HOST`;
+}
+
+function podsText(facts: Facts, { metadata, spec }: Node): string {
   const taint = spec?.taints?.find(
     ({ key, effect }) => key === UNREACHABLE && effect === "NoExecute",
   );
-  const leftMs = Date.parse(taint?.timeAdded ?? "") + TOLERATION_MS - facts.nowMs;
-  if (Number.isNaN(leftMs)) return "";
-  return leftMs > 0
-    ? `; its pods are replaced on other nodes in ${humanDuration(leftMs)}`
-    : "; its pods have been replaced on other nodes, except those of stateful sets";
+  if (taint?.timeAdded === undefined) return "";
+  const pods = facts.list(PODS)?.filter((pod) => pod.spec?.nodeName === metadata.name);
+  if (!pods) return "";
+  if (pods.length === 0) return "; it has no pods";
+  const waits = pods.filter(isMovable).map((pod) => {
+    const toleration = pod.spec?.tolerations?.find((one) => matchesTaint(one, taint));
+    return Number(toleration?.tolerationSeconds ?? 0) * 1_000;
+  });
+  const leftMs = Date.parse(taint.timeAdded) + Math.max(0, ...waits) - facts.nowMs;
+  if (leftMs <= 0)
+    return "; its pods have been replaced on other nodes, except those of stateful sets";
+  const haveSomeLeft = pods.some((pod) => pod.metadata.deletionTimestamp !== undefined);
+  return `; its ${haveSomeLeft ? "last " : ""}pods are replaced on other nodes in ${humanDuration(leftMs)}`;
+}
+
+function isMovable(pod: Pod): boolean {
+  const { deletionTimestamp, ownerReferences = [] } = pod.metadata;
+  const isStateful = ownerReferences.some(({ kind }) => kind === "StatefulSet");
+  return deletionTimestamp === undefined && !hasEnded(pod) && !isStateful;
 }
 
 /** Advice to start the node's agent again. */

@@ -69,6 +69,11 @@ describe("explainTargetPorts()", () => {
     expect(explainTargetPort({ targetPort: 8080 }, listeners)).toEqual(WELL);
   });
 
+  it("expects no listener at the placeholder port of a Compose worker", () => {
+    expect(explainTargetPort({ name: "none", port: 9 }, [])).toEqual(WELL);
+    expect(explainTargetPort({ port: 9 }, [])).not.toEqual(WELL);
+  });
+
   it("does not confuse UDP and TCP ports, and ignores SCTP", () => {
     expect(explainTargetPort({ protocol: "UDP" }, [tcp("::", 80)])[0]).toContain(
       "where no program listens",

@@ -1,5 +1,6 @@
 /** Checks whether pods listen on the ports to which a Service sends connections. Pure. */
 import type { Stored } from "@sagong/api";
+import { PLACEHOLDER_PORT } from "@sagong/api/extensions";
 import type { ContainerPort, Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
 import { hostAndPort } from "@sagong/base";
@@ -21,6 +22,7 @@ export function explainTargetPorts(
   used: UsedPorts,
   ready: readonly Stored<Pod>[],
 ): Answer | undefined {
+  if (used.ports.every(isPlaceholder)) return undefined;
   // A selector may also match the pods of another workload, so each workload is asked.
   const pods = facts.isSurvey
     ? onePerOwner(ready)
@@ -38,6 +40,10 @@ export function explainTargetPorts(
     listeners ? [] : (guessFromDeclaredPorts(used, pod) ?? []),
   );
   return guess && !facts.isPrediction ? remarkInSurvey(facts, guess) : guess;
+}
+
+function isPlaceholder({ name, port }: ServicePort): boolean {
+  return name === PLACEHOLDER_PORT.name && port === PLACEHOLDER_PORT.number;
 }
 
 /** A pod without a readiness probe is ready before its program has opened any port. */
