@@ -130,7 +130,6 @@ describe("a shop on three servers", () => {
     expect(text).toContain("services.db.ports: 5432 is not opened on the servers");
     expect(text).toContain("services.db.volumes: data is on one server only");
     expect(text).toMatch(/services.db: .* short downtime/);
-    expect(text).toContain("not encrypted");
     expect(text).not.toContain("other clusters");
   });
 

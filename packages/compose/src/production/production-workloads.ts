@@ -35,8 +35,6 @@ export function productionWorkloads(
 ): readonly Workload[] {
   const workloads = withAddresses(withPublicAccess(read, remarks));
   const facts = { workloads, calls: findServiceCalls(workloads, files), servers };
-  if (servers > 1)
-    remarks.addNote("services", "traffic between the servers' pods is not encrypted");
   return workloads.map((workload) => {
     reportStorage(workload, remarks);
     if (workload.runs === "once" || !workload.production) return workload;

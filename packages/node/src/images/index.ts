@@ -2,7 +2,7 @@
 export { buildImage, type BuildOptions } from "./archive/build-image.js";
 export { loadArchive } from "./archive/load-archive.js";
 export { saveArchive } from "./archive/save-archive.js";
-export { shortDigest } from "./format/digest.js";
+export { digestOf, shortDigest } from "./format/digest.js";
 export {
   DOCKER_HUB,
   familiarName,
@@ -10,7 +10,14 @@ export {
   referenceText,
   storedName,
 } from "./format/image-reference.js";
-export { hostPlatform, parsePlatform, type Platform, platformText } from "./format/platform.js";
+export { parseManifest } from "./format/manifest.js";
+export {
+  choosePlatform,
+  hostPlatform,
+  parsePlatform,
+  type Platform,
+  platformText,
+} from "./format/platform.js";
 export { ImageError } from "./image-error.js";
 export type { PullEvent, PullProgress } from "./pull/pull-event.js";
 export { pullImage } from "./pull/pull-image.js";
@@ -18,6 +25,7 @@ export { retry } from "./pull/retry.js";
 export { pushImage } from "./push/push-image.js";
 export {
   type DockerConfig,
+  findCredentials,
   parseDockerConfig,
   readDockerConfig,
 } from "./registry-client/credentials.js";

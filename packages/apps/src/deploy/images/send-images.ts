@@ -40,11 +40,12 @@ export async function sendImages(
     const nodes = suited.receivers
       .filter((node) => !unusable.has(node.name))
       .map((node) => new ImageCalls(node.name, image, { calls, clock, store, signal }));
+    const [title] = name.split("@");
     const outcome = await spreadImage(nodes, {
       clock,
       signal,
       random: seededRandom(randomSeed()),
-      onUpload: (node, bytes) => io.err(`Sending ${name} to ${node}: ${humanBytes(bytes)}\n`),
+      onUpload: (node, bytes) => io.err(`Sending ${title} to ${node}: ${humanBytes(bytes)}\n`),
       onRetry: (node, { message }) => warn(`Sending to ${node} was interrupted: ${message}`),
     });
     requireCopies(name, outcome);
@@ -52,7 +53,7 @@ export async function sendImages(
       warn(`Node ${node} is skipped: ${message}`);
       if (reason !== "refused") unusable.add(node);
     }
-    io.err(`Image ${name} is on ${outcome.holders.join(", ")}\n`);
+    io.err(`Image ${title} is on ${outcome.holders.join(", ")}\n`);
     references.set(name, image.reference);
   }
   return references;

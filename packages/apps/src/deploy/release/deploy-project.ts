@@ -3,16 +3,16 @@ import { isApiError, NODES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
-import { CommandError, type Session, withSignal } from "@sagong/client/session";
-import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
+import { CommandError, withSignal } from "@sagong/client/session";
+import { defaultStoreFolder } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { fullName } from "../../project/build/run-builder.js";
 import type { DevProject } from "../../project/load-project.js";
 import { TIMEOUT_MS } from "../../project/project-apps.js";
 import { acmeChoiceOf, type AcmeFlags, checkAcmeChoice } from "../acme-settings.js";
 import { hasImage } from "../images/has-image.js";
 import { keepImages } from "../images/keep-images.js";
-import { sendImages } from "../images/send-images.js";
+import { planReceivers } from "../images/plan-receivers.js";
+import { listNodes } from "../images/send-images.js";
 import { checkEnvironment } from "../operate/check-environment.js";
 import { checkTarget, type Target } from "../servers/open-target.js";
 import { planAcme } from "./acme-plan.js";
@@ -31,6 +31,7 @@ import { configVersions, normalizeObjects, withInstalledHooks } from "./release-
 import { listReleases } from "./release-store.js";
 import { reportAddresses } from "./report-addresses.js";
 import { buildImages, type BuiltImages, resolveImages } from "./resolve-images.js";
+import { withSentImages } from "./with-sent-images.js";
 
 export interface DeployFlags extends ReleaseFlags, AcmeFlags {
   readonly pull?: boolean;
@@ -97,7 +98,7 @@ async function countServers({ servers, session }: Target): Promise<number> {
 }
 
 export async function deploy(
-  { session, servers }: Target,
+  { session, servers }: Pick<Target, "session" | "servers">,
   deployment: Deployment,
   context: CommandContext,
 ): Promise<number> {
@@ -105,7 +106,11 @@ export async function deploy(
   const { flags } = deployment;
   const { yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
   const interruptible = withSignal(session, io.signal);
-  const { release, releases, remarks } = await draftRelease(interruptible, deployment, context);
+  const { release, releases, remarks } = await draftRelease(
+    { session: interruptible, servers },
+    deployment,
+    context,
+  );
   const { objects } = release.content;
   const before = currentRelease(releases)?.content.objects ?? [];
   const acme = await planAcme(interruptible, { choice: acmeChoiceOf(flags), objects, before });
@@ -151,7 +156,7 @@ export async function deploy(
 }
 
 async function draftRelease(
-  session: Session,
+  { session, servers }: Pick<Target, "session" | "servers">,
   { project, built, flags }: Deployment,
   context: CommandContext,
 ): Promise<Pick<ReleaseOffer, "release" | "releases" | "remarks">> {
@@ -175,11 +180,26 @@ async function draftRelease(
   const before = current?.content.images ?? {};
   const isInCluster = (reference: string): Promise<boolean> =>
     hasImage(session, reference, defaultStoreFolder(io.env));
-  const choice = { objects, built, before, pull, isInCluster };
+  const findPlatform = async (): Promise<string> =>
+    planReceivers(await listNodes(session)).receivers[0].platform;
+  // The nodes of other clusters often have their own logins, and may be unable to receive images.
+  const choice = {
+    objects,
+    built,
+    before,
+    pull,
+    isInCluster,
+    ...(servers.length > 0 && { findPlatform }),
+  };
   const { images, remarks } = await resolveImages(choice, context);
   const services = Object.fromEntries(
     project.workloads.map(({ name, sourceName }) => [name, sourceName]),
   );
+  // A colleague has the project in another folder.
+  const projectRemarks = project.warnings.map(({ path, text, isLoss }) => ({
+    text: `${path}: ${text.replaceAll(`${project.folder}/`, "./")}`,
+    isLoss,
+  }));
   const release: Release = {
     number,
     project: project.name,
@@ -193,38 +213,14 @@ async function draftRelease(
       versions: configVersions(objects, number, current?.content),
       services,
       hasSecretVariables: true,
+      notes: projectRemarks.filter(({ isLoss }) => !isLoss).map(({ text }) => text),
     },
   };
   const shared = await checkEnvironment(session, release, flags);
   const warnings = [
-    ...project.warnings.map(({ path, text, isLoss }) => ({ text: `${path}: ${text}`, isLoss })),
+    ...projectRemarks.filter(({ text }) => !current?.content.notes?.includes(text)),
     ...remarks.map((text) => ({ text, isLoss: true })),
     ...shared.map((text) => ({ text, isLoss: true })),
   ];
   return { release, releases, remarks: warnings };
-}
-
-/** Sends the local images, and gives the release the names under which the nodes have them. */
-async function withSentImages(session: Session, release: Release): Promise<Release> {
-  const { content } = release;
-  const store = await ImageStore.open(defaultStoreFolder(session.io.env), session.clock);
-  const stored = await store.list();
-  // An image that the release has kept from the previous one may come from a colleague's machine.
-  const local = Object.entries(content.images).filter(([name, { sentDigest }]) =>
-    stored.some((one) => one.target.digest === sentDigest && one.name === fullName(name)),
-  );
-  if (local.length === 0) return release;
-  const sent = await sendImages(
-    session,
-    local.map(([name]) => name),
-    session.io,
-  );
-  const entries = local.map(([name, image]) => [
-    name,
-    { ...image, reference: sent.get(name) ?? image.reference },
-  ]);
-  return {
-    ...release,
-    content: { ...content, images: { ...content.images, ...Object.fromEntries(entries) } },
-  };
 }

@@ -23,7 +23,7 @@ it("describeChanges() hides the plain variables of an older release, also in a r
   expect(planOf(next, older("hunter-1"))).not.toContain("hunter");
   const plan = planOf(older("hunter-2"), older("hunter-1"));
   expect(plan).not.toContain("hunter");
-  expect(plan).toContain("env[SALT].value: changed");
+  expect(plan).toContain("SALT: changed");
 });
 
 it("describeChanges() shows literal settings, and hides commands that cannot use a Secret", () => {
@@ -33,6 +33,6 @@ it("describeChanges() shows literal settings, and hides commands that cannot use
     return { ...composeRelease(fields, {}), hasSecretVariables: true };
   };
   const plan = planOf(release("a"), release("b"));
-  expect(plan).toContain("env[MODE].value: a → b");
+  expect(plan).toContain("MODE: a → b");
   expect(plan).not.toContain("hunter");
 });

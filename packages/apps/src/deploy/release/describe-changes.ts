@@ -10,11 +10,11 @@ import {
   groupKind,
   holdsData,
   imageNames,
-  isWorkload,
   objectId,
   podTemplateOf,
 } from "../../project/object-kinds.js";
-import type { ReleaseContent } from "./release.js";
+import { composeFieldChange } from "./compose-changes.js";
+import { isCompose, type ReleaseContent } from "./release.js";
 import { usedConfigIds } from "./release-content.js";
 import { titleOf } from "./render-release.js";
 
@@ -22,6 +22,8 @@ export interface Change {
   readonly sign: "+" | "~" | "-";
   readonly title: string;
   readonly details: readonly string[];
+  /** Id of the changed object. */
+  readonly id?: string;
 }
 
 export const NO_CONTENT: ReleaseContent = { objects: [], images: {}, versions: {}, services: {} };
@@ -43,7 +45,7 @@ export function describeChanges(before: ReleaseContent, after: ReleaseContent): 
   const changed = after.objects.flatMap((object): readonly Change[] => {
     const [title, was] = [titleOf(object, after), old.get(objectId(object))];
     const images = imageLines(object, was ? before : NO_CONTENT, after);
-    if (!was) return [{ sign: "+", title, details: images }];
+    if (!was) return [{ sign: "+", title, details: images, id: objectId(object) }];
     const fields = changedFields(was, object).map((change) =>
       fieldLine(change, secrets, [before, after]),
     );
@@ -54,11 +56,16 @@ export function describeChanges(before: ReleaseContent, after: ReleaseContent): 
       ...(more > 0 ? [`and ${formatCount(more, "more field")}`] : []),
       ...restartLines(object, before, after),
     ];
-    return details.length > 0 ? [{ sign: "~", title, details }] : [];
+    return details.length > 0 ? [{ sign: "~", title, details, id: objectId(object) }] : [];
   });
   const removed = before.objects
     .filter((object) => !ids.has(objectId(object)) && !holdsData(object))
-    .map((object): Change => ({ sign: "-", title: titleOf(object, before), details: [] }));
+    .map((object): Change => ({
+      sign: "-",
+      title: titleOf(object, before),
+      details: [],
+      id: objectId(object),
+    }));
   const services = [before, after].flatMap((content) => Object.values(content.services));
   const isService = ({ title }: Change): number => Number(services.includes(title));
   const all = [...changed, ...removed].toSorted((a, b) => isService(b) - isService(a));
@@ -76,7 +83,7 @@ function imageLines(
     const digests = [was, is].flatMap((one) =>
       one ? (/sha256:(\w{12})/.exec(one.sentDigest ?? one.reference)?.[1] ?? "no digest") : [],
     );
-    return [`image ${name}: ${digests.join(" → ")}`];
+    return [`image ${name.split("@")[0]}: ${digests.join(" → ")}`];
   });
 }
 
@@ -92,7 +99,9 @@ function restartLines(
   );
   return after.objects
     .filter((one) => changed.has(objectId(one)))
-    .map((one) => `gets new pods, because ${titleOf(one, after)} changes`);
+    .map((one) =>
+      isCompose(after) ? "gets new pods" : `gets new pods, because ${titleOf(one, after)} changes`,
+    );
 }
 
 /** Hides a setting that contains a secret's value, such as a password in a command. */
@@ -103,14 +112,19 @@ function fieldLine(
 ): string {
   const text = writeJson([change.before, change.after]);
   const hasSecret = secrets.some((secret) => text.includes(JSON.stringify(secret).slice(1, -1)));
-  const field = change.field.replace(/^spec\.template\.spec\.(?:containers\[[^\]]*\]\.)?/, "");
+  const field = change.field
+    .replace(/^spec\.jobTemplate\./, "")
+    .replace(/^spec\.template\.spec\.(?:containers\[[^\]]*\]\.)?/, "");
   const isHidden = hasSecret || contents.some((content) => mayHaveVariable(field, content));
-  return fieldChangeText({ ...change, field, ...(isHidden ? { isHidden } : {}) });
+  const shown = { ...change, field, ...(isHidden ? { isHidden } : {}) };
+  return fieldChangeText(contents.every(isCompose) ? composeFieldChange(shown) : shown);
 }
 
-function mayHaveVariable(field: string, { services, hasSecretVariables }: ReleaseContent): boolean {
-  if (Object.keys(services).length === 0) return false;
-  return UNPROTECTED_FIELD.test(field) || (!hasSecretVariables && VARIABLE_FIELD.test(field));
+function mayHaveVariable(field: string, content: ReleaseContent): boolean {
+  if (!isCompose(content)) return false;
+  return (
+    UNPROTECTED_FIELD.test(field) || (!content.hasSecretVariables && VARIABLE_FIELD.test(field))
+  );
 }
 
 /** The values of all Secrets, as text. Long ones come first, because they may contain others. */
@@ -152,7 +166,7 @@ function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly 
 
 /** The claims that pods mount. */
 function claimNames({ objects }: ReleaseContent): ReadonlySet<string> {
-  const names = objects.filter(isWorkload).flatMap((object) => {
+  const names = objects.filter(podTemplateOf).flatMap((object) => {
     const { volumes = [] } = podTemplateOf(object)?.spec ?? {};
     const named = volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
     return [...templateClaimNames(object), ...named];

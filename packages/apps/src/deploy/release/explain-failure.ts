@@ -48,6 +48,7 @@ export async function explainFailure(
   const [reason = "", ...details] = lines
     .slice(0, LINES_MAX)
     .map((line) => secrets.reduce((text, secret) => text.replaceAll(secret, "***"), line))
+    .map((line) => line.replaceAll(/(@sha256:[a-f\d]{12})[a-f\d]{52}/g, "$1"))
     .map((line) => line.slice(0, LINE_LENGTH_MAX));
   return { reason, details };
 }

@@ -4,11 +4,17 @@ import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { Session } from "@sagong/client/session";
 import { isMigration, objectName } from "../../project/object-kinds.js";
 import { needsWrite } from "../../project/plan-project.js";
+import { groupByService } from "./compose-changes.js";
 import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
 import { findLeftovers } from "./find-leftovers.js";
 import { modeOf, planObjects } from "./plan-objects.js";
 import { type PlannedObject, planStages } from "./plan-stages.js";
-import { changeWarnings, folderWarnings, repositoryFolders } from "./plan-warnings.js";
+import {
+  changeWarnings,
+  emptyVolumeWarnings,
+  folderWarnings,
+  repositoryFolders,
+} from "./plan-warnings.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
 import { compressContent, type StoredRelease } from "./release-store.js";
 
@@ -37,7 +43,8 @@ export async function planRelease(
   { release, releases, servers }: ReleaseWish,
 ): Promise<ReleasePlan> {
   const current = currentRelease(releases);
-  const changes = describeChanges(current?.content ?? NO_CONTENT, release.content);
+  const old = current?.content ?? NO_CONTENT;
+  const changes = describeChanges(old, release.content);
   const notes = releases
     .filter(isUnfinished)
     .map(
@@ -77,11 +84,11 @@ export async function planRelease(
   const { number, project, restores } = release;
   const purpose = restores === undefined ? "" : ` restores release ${restores}`;
   const heading = `Release ${number} of ${project}${purpose} ${place}:`;
-  const [before, after] = [current?.content.objects ?? [], release.content.objects];
+  const [before, after] = [old.objects, release.content.objects];
   return {
     kind: "release",
     heading,
-    changes: [...changes, ...repairs],
+    changes: [...groupByService(changes, old, release.content), ...repairs],
     notes: [
       ...replaced.map(
         ({ title }) => `${title} is deleted and created again, because it cannot be changed.`,
@@ -90,6 +97,7 @@ export async function planRelease(
       ...(mode === "restore" ? ["No migration runs. Changes to data are not taken back."] : []),
       ...notes,
       ...changeWarnings(before, after),
+      ...emptyVolumeWarnings(before, planned),
       ...(await checkBackupFolders(session, before, after)),
     ],
   };

@@ -10,11 +10,18 @@ import type { Node, Secret } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.js";
+import type { PlannedObject } from "./plan-stages.js";
 import { configId } from "./release-content.js";
 
 interface Repository {
   readonly address: string;
   readonly password: string | undefined;
+}
+
+interface ClaimMount {
+  readonly workload: string | undefined;
+  readonly path: string;
+  readonly claim: string;
 }
 
 export function changeWarnings(
@@ -36,6 +43,28 @@ export function changeWarnings(
     ),
   ];
   return [...new Set(warnings)];
+}
+
+/** Finds new volumes that take the place of others. The service may have a new name, too. */
+export function emptyVolumeWarnings(
+  before: readonly KubeObject[],
+  planned: readonly PlannedObject[],
+): readonly string[] {
+  const created = planned
+    .filter(({ action, object }) => action === "create" && object.kind === "PersistentVolumeClaim")
+    .map(({ object }) => object.metadata.name);
+  const used = planned.flatMap(({ object }) => claimMountsOf(object)).map(({ claim }) => claim);
+  const oldMounts = before.flatMap(claimMountsOf);
+  return planned.flatMap(({ object, title }) =>
+    claimMountsOf(object).flatMap(({ workload, path, claim }) => {
+      const atPath = oldMounts.filter((one) => one.path === path);
+      const old =
+        atPath.find((one) => one.workload === workload) ??
+        atPath.find((one) => !used.includes(one.claim));
+      if (!old || old.claim === claim || !created.includes(claim)) return [];
+      return `Warning: ${title} will start with an empty volume at ${path}. Its data stays in the volume ${old.claim}. To keep using it, rename ${claim} back to ${old.claim}.`;
+    }),
+  );
 }
 
 /** The repositories that are folders of the nodes. */
@@ -61,12 +90,22 @@ export function folderWarnings(
   });
 }
 
-function domainsOf(object: KubeObject): readonly string[] {
+export function domainsOf(object: KubeObject): readonly string[] {
   // The kind determines the type.
   if (groupKind(object) === "HTTPRoute.gateway.networking.k8s.io")
     return (object as HTTPRoute).spec?.hostnames ?? [];
   if (groupKind(object) !== "Ingress.networking.k8s.io") return [];
   return ((object as Ingress).spec?.rules ?? []).flatMap(({ host }) => host ?? []);
+}
+
+function claimMountsOf(object: KubeObject): readonly ClaimMount[] {
+  const { containers = [], volumes = [] } = podTemplateOf(object)?.spec ?? {};
+  return containers
+    .flatMap(({ volumeMounts = [] }) => volumeMounts)
+    .flatMap(({ name, mountPath: path }) => {
+      const claim = volumes.find((one) => one.name === name)?.persistentVolumeClaim?.claimName;
+      return claim === undefined ? [] : { workload: object.metadata.name, path, claim };
+    });
 }
 
 /** Reads the Secrets that pods name for their backups. */

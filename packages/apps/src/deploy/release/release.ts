@@ -23,6 +23,8 @@ export interface ReleaseContent {
   readonly services: Readonly<Record<string, string>>;
   /** Missing in releases of older versions, which kept Compose variables in ConfigMaps and pod specs. */
   readonly hasSecretVariables?: boolean;
+  /** The notes on the project. The next plan does not repeat them. */
+  readonly notes?: readonly string[];
 }
 
 export interface ReleasedImage {
@@ -32,10 +34,16 @@ export interface ReleasedImage {
   readonly sentDigest?: string | undefined;
   /** Digest of the inputs of the image's build, if all of them are known. */
   readonly inputs?: string | undefined;
+  /** Set if the image needs a login at its registry, which has it under `sentDigest`. */
+  readonly isPrivate?: boolean;
 }
 
 /** Number of recent releases that are kept. */
 const RELEASES_KEPT = 10;
+
+export function isCompose({ services }: ReleaseContent): boolean {
+  return Object.keys(services).length > 0;
+}
 
 export function currentRelease<R extends ReleaseSummary>(releases: readonly R[]): R | undefined {
   return releases.findLast(({ state }) => state === "succeeded");

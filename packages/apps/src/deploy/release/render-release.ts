@@ -31,7 +31,7 @@ import {
   podTemplateOf,
   withPodTemplate,
 } from "../../project/object-kinds.js";
-import type { Release, ReleaseContent } from "./release.js";
+import { isCompose, type Release, type ReleaseContent } from "./release.js";
 import { configId } from "./release-content.js";
 
 export interface RenderedObject {
@@ -53,8 +53,7 @@ export function renderRelease(
   release: Pick<Release, "number" | "content">,
   namespace: string,
 ): readonly RenderedObject[] {
-  const { objects, versions, services } = release.content;
-  const isCompose = Object.keys(services).length > 0;
+  const { objects, versions } = release.content;
   const rendered = objects.flatMap((object): readonly Omit<RenderedObject, "id">[] => {
     const plain = { object, title: titleOf(object, release.content), waitsFor: [], isCopy: false };
     const template = podTemplateOf(object);
@@ -64,7 +63,7 @@ export function renderRelease(
     const metadata = { ...object.metadata, name: copyName(object.metadata.name ?? "", version) };
     const copy = { ...plain, object: { ...object, metadata }, isCopy: true };
     // Other objects and programs may read the original by its name.
-    return isCompose ? [copy] : [copy, plain];
+    return isCompose(release.content) ? [copy] : [copy, plain];
   });
   return rendered.map((one) => {
     const { metadata } = one.object;
@@ -76,7 +75,9 @@ export function renderRelease(
 
 export function titleOf(object: KubeObject, { services }: ReleaseContent): string {
   const name = object.metadata.name ?? "";
-  const service = isWorkload(object) && Object.hasOwn(services, name) ? services[name] : undefined;
+  if (object.kind === "PersistentVolumeClaim") return `volume ${name}`;
+  const service =
+    podTemplateOf(object) && Object.hasOwn(services, name) ? services[name] : undefined;
   return service ?? objectName(object);
 }
 
@@ -108,7 +109,7 @@ function renderPods(
   const inputs = [objectId(object), isMigration(object) ? number : 0, metadata?.labels, kept, pod];
   const digest = createHash("sha256").update(writeJson(inputs)).digest("hex");
   // `sagong why` recognizes a Compose service by its annotation.
-  const key = Object.keys(content.services).length > 0 ? SERVICE_REVISION : TEMPLATE_DIGEST;
+  const key = isCompose(content) ? SERVICE_REVISION : TEMPLATE_DIGEST;
   const annotations = { ...kept, [key]: digest.slice(0, DIGEST_LENGTH) };
   return {
     object: withPodTemplate(object, { metadata: { ...metadata, annotations }, ...pod }),

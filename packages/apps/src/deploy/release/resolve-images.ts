@@ -1,26 +1,22 @@
 /** Finds the digest of each image of a release. Builds images, but sends none. */
-import { createHash } from "node:crypto";
 import type { KubeObject } from "@sagong/api";
 import { isHostImage } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
-import { startDeadline } from "@sagong/client/objects";
 import type { Workload } from "@sagong/compose";
 import {
   defaultStoreFolder,
-  endpointsOf,
-  HttpClient,
+  ImageError,
   ImageStore,
   type NamedImage,
   parseImageReference,
-  readDockerConfig,
   referenceText,
-  RegistryClient,
 } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { fullName } from "../../project/build/run-builder.js";
 import { ServiceBuilds } from "../../project/build/service-builds.js";
 import type { UpdatedImage } from "../../project/build/update-image.js";
 import { imageNames, podTemplateOf } from "../../project/object-kinds.js";
+import { askRegistry } from "../images/ask-registry.js";
 import type { ReleaseContent, ReleasedImage } from "./release.js";
 
 /** The images that the project builds, by name. */
@@ -35,14 +31,14 @@ export interface ImageChoice {
   readonly pull: boolean;
   /** Whether the nodes still have an image that was sent to them. */
   readonly isInCluster: (reference: string) => Promise<boolean>;
+  /** Finds the nodes' platform. Set if they have no logins, so that private images are sent to them. */
+  readonly findPlatform?: (() => Promise<string>) | undefined;
 }
 
 export interface ResolvedImages {
   readonly images: ReleaseContent["images"];
   readonly remarks: readonly string[];
 }
-
-const REGISTRY_TIMEOUT_MS = 5_000;
 
 export async function buildImages(
   workloads: readonly Workload[],
@@ -74,9 +70,11 @@ export async function resolveImages(
   const stored = await store.list();
   const remarks: string[] = [];
   const resolve = async (name: string): Promise<ReleasedImage> => {
-    if (isHostImage(name) || name.includes("@")) return { reference: name };
+    const findPlatform = hasPullSecrets(name, objects) ? undefined : choice.findPlatform;
+    const isPinned = name.includes("@");
+    if (isHostImage(name) || (isPinned && !findPlatform)) return { reference: name };
     const known = Object.hasOwn(before, name) ? before[name] : undefined;
-    const local = stored.find((image) => image.name === fullName(name));
+    const local = isPinned ? undefined : stored.find((image) => image.name === fullName(name));
     const isFresh = pull || isAlwaysPulled(name, objects);
     const send = ({ target: { digest } }: NamedImage): ReleasedImage =>
       known?.sentDigest === digest ? known : { reference: `${name}@${digest}`, sentDigest: digest };
@@ -84,7 +82,10 @@ export async function resolveImages(
     if (local && !isFresh && !wasPulled(local, stored)) return send(local);
     if (known && !isFresh) return known;
     try {
-      return { reference: `${name}@${await askRegistry(name, context)}` };
+      const { digest, isPrivate } = await askRegistry(name, findPlatform, context);
+      const reference = isPinned ? name : `${name}@${digest}`;
+      if (!isPrivate) return { reference };
+      return known?.sentDigest === digest ? known : { reference, sentDigest: digest, isPrivate };
     } catch (error) {
       context.io.signal.throwIfAborted();
       const instead = known
@@ -92,7 +93,11 @@ export async function resolveImages(
         : local
           ? "the copy on this machine is sent"
           : "each node pulls the tag";
-      remarks.push(`cannot find the digest of ${name}, so ${instead}: ${errorText(error)}`);
+      const isDenied = error instanceof ImageError && error.reason === "denied";
+      const advice = isDenied ? ". For a private image, run docker login on this machine" : "";
+      remarks.push(
+        `cannot find the digest of ${name}, so ${instead}: ${errorText(error)}${advice}`,
+      );
       return known ?? (local ? send(local) : { reference: name });
     }
   };
@@ -138,22 +143,8 @@ function isAlwaysPulled(name: string, objects: readonly KubeObject[]): boolean {
     .some(({ image, imagePullPolicy }) => image === name && imagePullPolicy === "Always");
 }
 
-async function askRegistry(name: string, { io, clock }: CommandContext): Promise<string> {
-  const image = parseImageReference(name);
-  const { registry, repository, tag = "" } = image;
-  const [endpoint] = endpointsOf(registry, {});
-  if (!endpoint) throw new Error(`${registry} is no registry`);
-  const configs = [await readDockerConfig(io.env)];
-  const http = new HttpClient();
-  const { signal, cancel } = startDeadline(clock, { ms: REGISTRY_TIMEOUT_MS, signal: io.signal });
-  try {
-    const client = await RegistryClient.forImage(endpoint, image, { http, configs, signal });
-    const digest = await client.fetchManifestDigest(repository, tag);
-    if (digest !== undefined && /^sha256:[a-f\d]{64}$/.test(digest)) return digest;
-    const manifest = await client.fetchManifest(repository, tag);
-    return `sha256:${createHash("sha256").update(manifest).digest("hex")}`;
-  } finally {
-    cancel();
-    http.close();
-  }
+function hasPullSecrets(name: string, objects: readonly KubeObject[]): boolean {
+  return objects
+    .filter((object) => imageNames([object]).includes(name))
+    .every((object) => podTemplateOf(object)?.spec?.imagePullSecrets?.length);
 }

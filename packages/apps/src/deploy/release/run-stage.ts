@@ -16,6 +16,7 @@ import {
 } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
+import { RESTARTED_AT } from "../../dev/development-object.js";
 import { applyPlan } from "../../project/apply-plan.js";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.js";
 import { needsWrite, targetOf } from "../../project/plan-project.js";
@@ -108,7 +109,9 @@ export async function readWorkload(
       !metadata.deletionTimestamp && !(status?.phase === "Failed" && status.reason),
   );
   const digest = templateDigestOf(podTemplateOf(wanted)?.metadata);
-  const isNew = ({ metadata }: Pod): boolean => templateDigestOf(metadata) === digest;
+  const restartedAt = podTemplateOf(object)?.metadata?.annotations?.[RESTARTED_AT];
+  const isNew = ({ metadata }: Pod): boolean =>
+    templateDigestOf(metadata) === digest && metadata.annotations?.[RESTARTED_AT] === restartedAt;
   return { object, pods: alive.filter(isNew), oldPods: alive.filter((pod) => !isNew(pod)) };
 }
 

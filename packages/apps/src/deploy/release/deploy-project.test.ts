@@ -1,0 +1,80 @@
+/** The plans of a Compose project. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { NAMESPACES } from "@sagong/api";
+import { CommandError } from "@sagong/client/session";
+import { commandContext } from "@sagong/orchestrator/parts";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
+import { deploy } from "./deploy-project.js";
+import { loadDeployedProject } from "./deployed-project.js";
+import { explainFailure } from "./explain-failure.js";
+
+const folder = mkdtempSync(join(tmpdir(), "sagong-plans-"));
+/** No registry is asked for an image with a digest. */
+const DIGEST = `@sha256:${"a".repeat(64)}`;
+let cluster: ReleaseCluster;
+
+beforeAll(async () => {
+  cluster = await openReleaseCluster();
+  await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });
+});
+afterAll(async () => {
+  await cluster.close();
+  rmSync(folder, { recursive: true });
+});
+
+/** Resolves with the output. */
+async function release(
+  name: string,
+  services: object,
+  password = "hunter-1",
+  yes = true,
+): Promise<string> {
+  vi.spyOn(process, "getuid").mockReturnValue(1000); // The image store of root is not below HOME.
+  const volumes = { data: {}, pgdata: {} };
+  writeFileSync(join(folder, "compose.yaml"), JSON.stringify({ name, services, volumes }));
+  let text = "";
+  const session = cluster.session(name, { print: (part) => void (text += part) });
+  const io = { ...session.io, env: { HOME: folder, PASSWORD: password } };
+  const flags = { file: [folder], yes };
+  const project = await loadDeployedProject(flags, 1, io);
+  const target = { session: { ...session, io }, servers: [] };
+  await deploy(target, { project, built: new Map(), flags }, commandContext(io));
+  return text;
+}
+
+const web = { image: `web${DIGEST}`, expose: [3000], environment: { KEY: "${PASSWORD}" } };
+const db = (volume: string) => ({ image: `db${DIGEST}`, volumes: [`${volume}:/var/lib/db`] });
+const GENERATED = /(?:secret|configmap|service|ingress|claim)\/|spec\.|[{]"/;
+
+it("deploy() names only services, volumes and domains, and prints each note once", async () => {
+  const first = await release("terms", { web, db: db("data") });
+  expect(first).toContain("  + volume data\n");
+  expect(first).toContain("Note: services.db");
+  const environment = { ...web.environment, MODE: "fast", COPY: "${PASSWORD}" };
+  const changed = { ...web, environment, ports: ["81:81"], "x-port": 3000, "x-domain": "a.test" };
+  const second = await release("terms", { web: changed, db: db("data") }, "hunter-2", false);
+  for (const line of ["~ web", "KEY: changed", "MODE: fast (new)", "COPY: new", "+ domain a.test"])
+    expect(second).toContain(`  ${line}\n`);
+  expect(second).toContain("Note: services.web.ports");
+  expect(second).not.toMatch(/hunter|services\.db/);
+  expect(first + second).not.toMatch(GENERATED);
+});
+
+it("deploy() warns that a renamed volume is empty, but not on the way back", async () => {
+  await release("volumes", { db: db("data") });
+  const moved = await release("volumes", { postgres: db("pgdata") }, "", false);
+  expect(moved).toContain("postgres will start with an empty volume");
+  const renamed = await release("volumes", { db: db("pgdata") });
+  expect(renamed).toMatch(/db will start with an empty volume.* rename pgdata back to data/);
+  expect(renamed).not.toMatch(GENERATED);
+  expect(await release("volumes", { db: db("data") })).not.toContain("empty volume");
+});
+
+it("explainFailure() shortens digests", async () => {
+  const error = new CommandError(`cannot pull web${DIGEST}`);
+  const { reason } = await explainFailure(cluster.session("failure"), error, []);
+  expect(reason).toMatch(/web@sha256:a{12}$/);
+});
