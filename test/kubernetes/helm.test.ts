@@ -2,6 +2,7 @@
  * The life cycle of a chart under helm 4, which uses server-side apply, and helm 3: hooks,
  * resources that an upgrade removes, rollback, and the chart's tests.
  */
+import { mkdirSync, symlinkSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
@@ -104,6 +105,22 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
       "configmap/kube-root-ca.crt\n",
     );
   });
+
+  it.skipIf(!hasHelm3).each(["helm", "helm-3"] as const)(
+    "sagong deploy keeps the passwords that a chart finds by lookup, with %s",
+    async (program) => {
+      const bin = `${cluster.dataDir}/bin-${program}`;
+      mkdirSync(bin);
+      symlinkSync(findTool(program) ?? program, `${bin}/helm`);
+      const env = { ...environment(), PATH: `${bin}:${process.env["PATH"]}` };
+      const chart = fileURLToPath(new URL("support/charts/vault", import.meta.url));
+      const sagong = async (...words: readonly string[]): Promise<string> =>
+        requireOutput(await cluster.sagong([...words, "-n", program], { env }), words);
+      await sagong("deploy", "--yes", "-f", chart);
+      expect(await sagong("deploy", "--yes", "-f", chart)).toContain("Nothing has changed");
+      expect(await sagong("status")).toMatch(/@.* release 1: login, once\n/);
+    },
+  );
 
   /** helm's own files are stored in the cluster's folder. */
   function environment(): Readonly<Record<string, string>> {

@@ -23,3 +23,4 @@ export {
 export { getOrCreateProject, projectFile, readProject, writeProject } from "./project-records.js";
 export { remarkLine } from "./remark-line.js";
 export { type SchedulerFlags, withSchedulerSettings } from "./scheduler-settings.js";
+export { explainStoppedCluster, localClusterServer } from "./stopped-cluster.js";

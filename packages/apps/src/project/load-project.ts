@@ -38,6 +38,7 @@ interface ProjectContent {
   readonly warnings: readonly Remark[];
   /** Files and folders that describe the app. */
   readonly sources: readonly string[];
+  readonly isChart?: boolean;
 }
 
 export interface ProjectSelection {
@@ -50,6 +51,8 @@ export interface ProjectSelection {
   readonly isCompose?: boolean | undefined;
   readonly projectName?: string | undefined;
   readonly envFiles?: readonly string[] | undefined;
+  /** More flags for `helm template`. */
+  readonly helmFlags?: readonly string[] | undefined;
   readonly volumeName?: LiveSettings["volumeName"];
   /** Set if the project runs on servers, and not on this machine. */
   readonly production?: ImportOptions["production"];
@@ -131,8 +134,7 @@ function loadContent(choice: ProjectSelection, io: Io): Promise<ProjectContent> 
   if (!isFolder(first)) return loadManifestProject(choice.paths, io);
   if (hasAnyFile(first, KUSTOMIZATIONS))
     return parseRenderedProject(first, runKustomize(first, io));
-  if (hasAnyFile(first, ["Chart.yaml"]))
-    return parseRenderedProject(first, runHelmTemplate(first, io));
+  if (hasAnyFile(first, ["Chart.yaml"])) return loadChart(first, choice, io);
   if (manifestCandidates(first).length > 0) return loadManifestProject([first], io);
   throw new CommandError(
     `${resolve(first)} has nothing to run: expected ${COMPOSE_NAMES[0]}, ${KUSTOMIZATIONS[0]}, Chart.yaml or Kubernetes manifests`,
@@ -239,11 +241,16 @@ function runKustomize(folder: string, io: Io): Promise<string> {
   return runForOutput(commands, "a kustomization needs kustomize or kubectl", io);
 }
 
-function runHelmTemplate(folder: string, io: Io): Promise<string> {
+async function loadChart(
+  folder: string,
+  { helmFlags = [] }: ProjectSelection,
+  io: Io,
+): Promise<ProjectContent> {
   const name = basename(resolve(folder)).toLowerCase();
   // Test pods only run on request, with `helm test`.
   const command = ["helm", "template", name, folder, "--skip-tests", "--include-crds"] as const;
-  return runForOutput([command], "a Helm chart needs helm", io);
+  const text = runForOutput([[...command, ...helmFlags]], "a Helm chart needs helm", io);
+  return { ...(await parseRenderedProject(folder, text)), isChart: true };
 }
 
 function manifestsOrThrow(parsed: readonly (Manifest | ObjectError)[]): readonly Manifest[] {

@@ -4,6 +4,7 @@
  * Any user who can read these certificates in the cluster's folder has access.
  */
 import { dirname } from "node:path";
+import { localClusterServer } from "@sagong/apps/project";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError, type ConnectionFlags, type Session } from "@sagong/client/session";
 import type { StoreChoice } from "@sagong/console";
@@ -14,7 +15,6 @@ import { storeAccessIn } from "../kv/local-cluster.js";
 import { askPassword } from "../kv/password-prompt.js";
 import { StandardInput } from "../kv/standard-input.js";
 import { option } from "../session/kubectl-flags.js";
-import { localClusterServer } from "../session/stopped-cluster.js";
 
 export interface StoreFlags {
   readonly endpoints?: string;

@@ -182,7 +182,7 @@ async function runInSession<F>(
     return EXIT_OK;
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error;
-    const { explainStoppedCluster } = await import("./stopped-cluster.js");
+    const { explainStoppedCluster } = await import("@sagong/apps/project"); // Rarely needed.
     throw explainStoppedCluster(error, config, io.env) ?? error;
   } finally {
     limit.cancel();

@@ -1,6 +1,6 @@
 /** Puts the changes of a release into the terms of the Compose file. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { BACKUP } from "@sagong/api/extensions";
+import { BACKUP, isNotifySecret } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { groupBy, isRecord } from "@sagong/base";
@@ -83,6 +83,7 @@ function ownersOf(object: KubeObject, content: ReleaseContent): readonly string[
   const workloads = content.objects.filter(podTemplateOf);
   const backups = workloads.map((one) => podTemplateOf(one)?.metadata?.annotations?.[BACKUP]);
   if (kind === "Secret" && backups.includes(name)) return ["x-backup"];
+  if (isNotifySecret(object)) return ["x-notify"];
   if (kind === "NetworkPolicy") return ["networks"];
   // Other kinds have no such selector.
   const app = kind === "Ingress" ? name.split(".")[0] : (object as Service).spec?.selector?.["app"];

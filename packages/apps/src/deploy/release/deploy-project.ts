@@ -2,7 +2,7 @@
 import { isApiError, NODES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
-import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
+import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK, type Io } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
 import { defaultStoreFolder } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
@@ -29,6 +29,7 @@ import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
 import { listReleases } from "./release-store.js";
+import { renderChart } from "./render-chart.js";
 import { reportAddresses } from "./report-addresses.js";
 import { buildImages, type BuiltImages, resolveImages } from "./resolve-images.js";
 import { withSentImages } from "./with-sent-images.js";
@@ -77,11 +78,20 @@ export async function deployProject(
   checkTarget(choice, io);
   const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
   return withTarget(choice, io, async (target) => {
-    const count = await countServers(target);
-    const isSame = count === 1 || first.workloads.length === 0;
-    const project = isSame ? first : await loadDeployedProject(flags, count, io);
+    const project = await fitToCluster(first, target, flags, io);
     return deploy(target, { project, built, flags }, context);
   });
+}
+
+async function fitToCluster(
+  project: DevProject,
+  target: Target,
+  flags: DeployFlags,
+  io: Io,
+): Promise<DevProject> {
+  if (project.isChart) return renderChart(project, target, flags, io);
+  const count = project.workloads.length === 0 ? 1 : await countServers(target);
+  return count === 1 ? project : loadDeployedProject(flags, count, io);
 }
 
 async function countServers({ servers, session }: Target): Promise<number> {

@@ -166,7 +166,7 @@ function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly 
 
 /** The claims that pods mount. */
 function claimNames({ objects }: ReleaseContent): ReadonlySet<string> {
-  const names = objects.filter(podTemplateOf).flatMap((object) => {
+  const names = objects.flatMap((object) => {
     const { volumes = [] } = podTemplateOf(object)?.spec ?? {};
     const named = volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
     return [...templateClaimNames(object), ...named];

@@ -43,7 +43,8 @@ export function normalizeObjects(
 
 /**
  * Keeps the hooks of the installation as the current release has them. Charts use such a hook to
- * generate a database's password only once.
+ * generate a database's password only once. Others render a hook's Secret only while `lookup` does not
+ * find it, and rely on Helm never deleting it.
  */
 export function withInstalledHooks(
   objects: readonly KubeObject[],
@@ -52,7 +53,11 @@ export function withInstalledHooks(
   const old = new Map(before.map((object) => [objectId(object), object]));
   const isForUpgrades = (object: KubeObject): boolean =>
     hooksOf(object)?.some((hook) => hook.endsWith("-upgrade")) ?? true;
-  return objects.map((one) => (isForUpgrades(one) ? one : (old.get(objectId(one)) ?? one)));
+  const ids = new Set(objects.map(objectId));
+  return [
+    ...objects.map((one) => (isForUpgrades(one) ? one : (old.get(objectId(one)) ?? one))),
+    ...before.filter((one) => one.kind === "Secret" && hooksOf(one) && !ids.has(objectId(one))),
+  ];
 }
 
 /** For example `pre-install` and `pre-upgrade`. Undefined for an ordinary object. */

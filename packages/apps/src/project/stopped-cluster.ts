@@ -1,7 +1,6 @@
 /**
  * Explains a refused connection if the kubeconfig belongs to a stopped local cluster from
- * `sagong start`. This module is loaded only after a connection error, because most commands do not
- * need the modules for cluster folders.
+ * `sagong start`.
  */
 import { dirname, resolve } from "node:path";
 import { hasCode, shellQuoted } from "@sagong/base";
