@@ -19,6 +19,7 @@ import {
   withImpersonation,
 } from "@sagong/client/session";
 import { commandContext } from "@sagong/orchestrator/parts";
+import { explainStoppedCluster } from "../../project/stopped-cluster.js";
 import { findAuthor } from "../release/find-author.js";
 import { withReinstalled, withReplacement } from "./lost-servers.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
@@ -223,6 +224,6 @@ async function connect(
     };
   } catch (error) {
     connection.close();
-    throw error;
+    throw explainStoppedCluster(error, config, io.env) ?? error;
   }
 }
