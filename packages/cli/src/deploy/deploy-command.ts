@@ -1,7 +1,13 @@
 /** The command `sagong deploy`. */
-import { type DeployFlags, deployProject } from "@sagong/apps/deploy";
-import type { Command } from "@sagong/base/terminal";
-import { CommandError } from "@sagong/client/session";
+import {
+  type DeployFlags,
+  deployProject,
+  knownTarget,
+  testWebhook,
+  withTarget,
+} from "@sagong/apps/deploy";
+import { type Command, EXIT_OK } from "@sagong/base/terminal";
+import { CommandError, withSignal } from "@sagong/client/session";
 import { Command as Program } from "commander";
 import { createProgram } from "../command-line.js";
 import { parseAndRun } from "../dev/verbs/project-flags.js";
@@ -42,6 +48,7 @@ export const deployCommand: Command = async (args, io) => {
     .option("--upgrade-servers", "first install this version of Sagong on all servers")
     .option("--secure", "close the ports of existing servers, and encrypt the traffic between them")
     .option("--replace <name>", "replace this dead server with the server that is the argument")
+    .option("--test-webhook", "only let the cluster send a test message to the webhook of x-notify")
     .addHelpText("after", EXAMPLES);
   const visibleCommands = () =>
     Object.entries(VERB_SUMMARIES).map(([name, about]) => new Program(name).description(about));
@@ -51,6 +58,14 @@ export const deployCommand: Command = async (args, io) => {
   if (verb) return verb(split.args, io);
   return parseAndRun({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];
+    if (program.getOptionValue("testWebhook")) {
+      if (servers.length > 0)
+        throw new CommandError(`--test-webhook: expected no server, got ${servers.join(" ")}`);
+      const choice = await knownTarget(flags, io);
+      await withTarget(choice, io, ({ session }) => testWebhook(withSignal(session, io.signal)));
+      io.out("The webhook has accepted the test message.\n");
+      return EXIT_OK;
+    }
     const path = servers.find((word) => /^[./]|\.(?:ya?ml|json)$/.test(word));
     if (path !== undefined)
       throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);

@@ -62,9 +62,8 @@ export function readProblems(
 async function readWithin(namespace: string, question: Question, calls: ApiCalls): Promise<Reply> {
   if (question.kind === "events" && question.about.metadata.namespace === namespace)
     return { kind: "objects", items: await objectEvents({ calls }, question.about) };
-  if (question.kind === "list" && (question.namespace ?? namespace) === namespace) {
+  if (question.kind === "list" && question.namespace === namespace) {
     const { resource, fieldSelector } = question;
-    if (!resource.namespaced) return REFUSED;
     const list = await ifFound(calls.list(resource, { namespace, fieldSelector }));
     return { kind: "objects", items: list?.items ?? [] };
   }
