@@ -110,6 +110,12 @@ services:
     });
   });
 
+  it("runs a command as another user", async () => {
+    const words = ["dev", "exec", "--user", "12:34", "api", "sh", "-c", "id -u; id -G"];
+    const outcome = await run(process.execPath, [SAGONG, ...words], { cwd: app, env });
+    expect(outcome).toMatchObject({ stdout: "12\n34\n" });
+  });
+
   it("syncs a saved file into the running container, but no ignored files", async () => {
     const site = join(app, "web/site");
     // Editors save a file by replacing it.

@@ -102,6 +102,7 @@ export {
   UPDATES_MAX,
 } from "./compose/updated-files.js";
 export {
+  EXEC_AS,
   GROUP_ADD,
   parseGroupAdd,
   parseIdOrName,

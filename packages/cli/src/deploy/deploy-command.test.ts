@@ -40,5 +40,7 @@ it.each([
   ["--environment ../a ps", "Expected up to 20 lower-case letters"],
   ["logs -n x", "Expected a number of lines"],
 ])("refuses sagong deploy %s before it connects", async (line, message) => {
-  expect((await typeCommand(deployCommand, line.split(" "))).err).toContain(message);
+  expect(
+    (await typeCommand(deployCommand, line.split(" "), new AbortController().signal)).err,
+  ).toContain(message);
 });

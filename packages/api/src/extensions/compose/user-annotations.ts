@@ -2,6 +2,11 @@
 
 /** `USER` or `USER:GROUP`, like `docker run --user`. */
 export const RUN_AS = "sagong.dev/user";
+/**
+ * Begins an extra first word of an exec's command, which names its user. Other nodes fail, because
+ * no such program exists. They would ignore a query parameter, and use the wrong user.
+ */
+export const EXEC_AS: string = `${RUN_AS}=`;
 /** Names of further groups: `audio,video`. */
 export const GROUP_ADD = "sagong.dev/group-add";
 

@@ -29,7 +29,7 @@ afterAll(() => cluster.close());
 
 const RUN = { timeoutMs: 20_000, interrupt: new AbortController().signal };
 const SHOP = `
-x-backup: { repository: "s3:https://s3.example.com/b", environment: { RESTIC_PASSWORD: "\${KEY:?}" } }
+x-backup: { repository: /backups, environment: { RESTIC_PASSWORD: "\${KEY:?}" } }
 volumes: { data: {} }
 services:
   my_web: { image: web, x-domain: [shop.example.com], env_file: .env, depends_on: [db] }
@@ -163,7 +163,7 @@ describe("controlServices()", () => {
   });
 });
 
-it("runReleased() takes no traffic or backups, and removes its pod after a failure", async () => {
+it("runReleased() takes no traffic or backups, and removes its pod after Ctrl-C", async () => {
   const { session, pods } = await releasedProject();
   const streams = { stdout: () => {}, stderr: () => {}, attach: () => Promise.resolve() };
   const run = { ...RUN, ...streams, service: "db", variables: new Map(), tty: false, rm: false };

@@ -1,6 +1,9 @@
 /** The verb `exec`: runs a command in the container of a service. */
+import { EXEC_AS, parseRunAs } from "@sagong/api/extensions";
 import { findContainer, type RunningProject } from "@sagong/apps/dev";
+import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
+import { InvalidArgumentError } from "commander";
 import { createProgram, parseWholeNumber } from "../../command-line.js";
 import { containerOutput, execWithInput } from "../../objects/exec.js";
 import {
@@ -15,6 +18,7 @@ import { DEV, type VerbPlace } from "./verb-place.js";
 
 interface Flags extends CommandFlags {
   readonly index: number;
+  readonly user?: string;
 }
 
 const SHELL = ["sh", "-c", "command -v bash >/dev/null && exec bash || exec sh"];
@@ -32,6 +36,7 @@ export function execVerb(args: readonly string[], io: Io, place: VerbPlace = DEV
       parseWholeNumber,
       1,
     )
+    .option("-u, --user <user[:group]>", "run the command as this user, by name or id", parseUser)
     .addHelpText(
       "after",
       `\nExamples:\n  ${place.command} exec api\n  ${place.command} exec -T db psql -U postgres <dump.sql`,
@@ -53,9 +58,10 @@ async function exec(
   const { session } = project;
   const { io } = session;
   const source = await findContainer(project, service, flags.index);
-  // The API has no fields for these two settings.
+  // The API has no fields for these settings.
   const variables = [...variablesOf(flags, io)].map(([name, value]) => `${name}=${value}`);
   const words = [
+    ...(flags.user === undefined ? [] : [`${EXEC_AS}${flags.user}`]),
     ...(flags.workdir === undefined ? [] : ["sh", "-c", 'cd "$0" && exec "$@"', flags.workdir]),
     ...(variables.length === 0 ? [] : ["env", ...variables]),
     ...(command.length > 0 ? command : SHELL),
@@ -67,4 +73,13 @@ async function exec(
     stdin: true,
     tty,
   });
+}
+
+function parseUser(text: string): string {
+  try {
+    parseRunAs(text);
+    return text;
+  } catch (error) {
+    throw new InvalidArgumentError(errorText(error));
+  }
 }

@@ -336,7 +336,10 @@ class CriRuntime implements ContainerRuntime {
     }
   }
 
-  async exec(containerId: string, { command, stdin, tty }: ExecRequest): Promise<RemoteProcess> {
+  async exec(containerId: string, wanted: ExecRequest): Promise<RemoteProcess> {
+    const { command, user, stdin, tty } = wanted;
+    if (user !== undefined)
+      throw new RuntimeError("ExecError", "a CRI runtime does not support --user");
     const streams = { stdin, tty, stdout: true, stderr: !tty };
     const request = { containerId, cmd: command, ...streams };
     const { url } = await this.#connection.call(methods.exec, request, { reason: "ExecError" });

@@ -3,6 +3,8 @@ import type { Readable, Writable } from "node:stream";
 
 export interface ExecRequest {
   readonly command: readonly string[];
+  /** `USER` or `USER:GROUP`. Default: that of the container. */
+  readonly user?: string | undefined;
   /** If false, the input is empty. */
   readonly stdin: boolean;
   /** Whether to use a terminal, which has a size and a single output stream. */

@@ -15,7 +15,9 @@ import type { ProcessUser } from "../model/container-state.js";
 import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
 import { findDescendants } from "../proc-files.js";
 import { RuntimeError } from "../runtime.js";
+import { readUserFiles } from "./image-files.js";
 import { extractErrorMessage, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
+import { homeOf, imageUser } from "./spec/image-user.js";
 import { type ProcessSpec, type RuntimeSpec, specText } from "./spec/runtime-spec.js";
 
 export interface ExecTarget {
@@ -24,6 +26,7 @@ export interface ExecTarget {
   readonly folder: string;
   readonly runc: Runc;
   readonly user: ProcessUser | undefined;
+  readonly layers: readonly string[];
   readonly clock: Clock;
 }
 
@@ -49,14 +52,15 @@ export async function execSyncInOci(
 }
 
 export async function execInOci(
-  { id, folder, runc, user, clock }: ExecTarget,
-  { command, stdin, tty }: ExecRequest,
+  { id, folder, runc, user, layers, clock }: ExecTarget,
+  { command, user: wanted, stdin, tty }: ExecRequest,
 ): Promise<RemoteProcess> {
-  const { place, pidFile, words } = prepareExecCommand({ id, folder, runc }, command, tty);
+  const other = wanted === undefined ? undefined : findUser(wanted, layers);
+  const { place, pidFile, words } = prepareExecCommand({ id, folder, runc }, command, tty, other);
   const child = await startExec(words, {
     stdin,
     tty,
-    user,
+    user: other ?? user,
     clock,
     cwd: place,
     env: TOOL_ENVIRONMENT,
@@ -95,19 +99,44 @@ interface PreparedCommand {
   readonly words: readonly string[];
 }
 
-/** The command has the user, rights and variables of the container's own process. */
+/** By default, the command has the user, rights and variables of the container's own process. */
 function prepareExecCommand(
   { id, folder, runc }: Pick<ExecTarget, "id" | "folder" | "runc">,
   args: readonly string[],
   terminal = false,
+  user?: OtherUser,
 ): PreparedCommand {
   const place = mkdtempSync(join(folder, "exec-"));
   const [processFile, pidFile] = [join(place, "process.json"), join(place, "pid")];
   // `OciContainer.create` has written this JSON.
   const spec = JSON.parse(readFileSync(join(folder, "config.json"), "utf8")) as RuntimeSpec;
-  const process: ProcessSpec = { ...spec.process, args, terminal };
+  const process: ProcessSpec = {
+    ...(user ? withUser(spec.process, user) : spec.process),
+    args,
+    terminal,
+  };
   writeFileSync(processFile, specText(process), { mode: 0o600 });
   return { place, pidFile, words: runc.execCommand(id, { processFile, pidFile }) };
+}
+
+interface OtherUser extends ProcessUser {
+  readonly passwd: string;
+}
+
+/** Throws `RuntimeError` if the image does not know a name. */
+function findUser(text: string, layers: readonly string[]): OtherUser {
+  const files = readUserFiles(layers);
+  const user = imageUser(text, undefined, files);
+  // As in Docker, an explicit group replaces the user's other groups.
+  return { ...user, ...(text.includes(":") ? { groups: [user.gid] } : {}), passwd: files.passwd };
+}
+
+/** HOME follows the user, unless the container sets another one. */
+function withUser(process: ProcessSpec, { uid, gid, groups, passwd }: OtherUser): ProcessSpec {
+  const home = (id: number): string => `HOME=${homeOf(id, passwd)}`;
+  const own = home(process.user.uid);
+  const env = process.env.map((one) => (one === own ? home(uid) : one));
+  return { ...process, env, user: { ...process.user, uid, gid, additionalGids: groups } };
 }
 
 /** Kills the command and all processes that it has started. */

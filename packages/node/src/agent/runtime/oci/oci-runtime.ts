@@ -329,7 +329,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   }
 
   #execTargetOf(containerId: string): ExecTarget {
-    const { state, folder, config } = this.containers.get(containerId);
+    const { state, folder, config, layers } = this.containers.get(containerId);
     if (state.phase !== "running") {
       throw new RuntimeError(
         "NotRunning",
@@ -337,7 +337,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       );
     }
     const { clock } = this.#dependencies;
-    return { id: containerId, folder, runc: this.#runc, user: state.user, clock };
+    return { id: containerId, folder, runc: this.#runc, user: state.user, layers, clock };
   }
 
   readonly #warn = (error: unknown): void => {

@@ -296,7 +296,10 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     });
   }
 
-  async exec(containerId: string, { command, stdin, tty }: ExecRequest): Promise<RemoteProcess> {
+  async exec(containerId: string, request: ExecRequest): Promise<RemoteProcess> {
+    const { command, user: otherUser, stdin, tty } = request;
+    if (otherUser !== undefined)
+      throw new RuntimeError("ExecError", "a host process does not support --user");
     const container = this.containers.get(containerId);
     const { config, root, environment, shellEnvironment: env, folder } = container;
     const workingDir = workingDirOf(root, config);

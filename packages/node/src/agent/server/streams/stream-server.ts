@@ -20,6 +20,7 @@ import { attachAsProcess } from "./attach-as-process.js";
 import { serveCommand } from "./command-streams.js";
 import { forwardPorts } from "./forward-ports.js";
 import { openCommandStreams } from "./open-command-streams.js";
+import { splitExecUser } from "./split-exec-user.js";
 import { refuse, UpgradeError, type UpgradeRequest } from "./upgrade.js";
 
 export interface StreamServerDependencies extends PodLookup {
@@ -108,6 +109,7 @@ export class StreamServer {
     const { pod, sandbox } = await this.#findRunningPod(target);
     const { id, sandboxId } = await this.#findContainer(sandbox, target);
     const container = allContainers(pod).find(({ name }) => name === target.container);
+    const request = splitExecUser(command, pod, container);
     await this.#runSession(sandboxId, async () => {
       const streams = await openCommandStreams(upgrade, wanted, clock);
       const { stdin, tty } = wanted;
@@ -119,7 +121,7 @@ export class StreamServer {
         start: () =>
           isAttach
             ? attachAsProcess({ id, container, stdin }, this.#dependencies)
-            : runtime.exec(id, { command, stdin, tty }),
+            : runtime.exec(id, { ...request, stdin, tty }),
       });
       streams.close();
     });

@@ -1,0 +1,28 @@
+import { EXEC_AS, restartPolicyOf } from "@sagong/api/extensions";
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import type { ExecRequest } from "../../runtime/model/container-streams.js";
+import { UpgradeError } from "./upgrade.js";
+
+/**
+ * Separates the user of `exec --user` from the command. Admission policies rely on the fields of a
+ * security context, so an exec cannot override them. Throws `UpgradeError`.
+ */
+export function splitExecUser(
+  words: readonly string[],
+  pod: Pod,
+  container: Container | undefined,
+): Pick<ExecRequest, "command" | "user"> {
+  const [first = "", ...command] = words;
+  if (!first.startsWith(EXEC_AS) || command.length === 0) return { command: words };
+  if (!restartPolicyOf(pod))
+    throw new UpgradeError(403, "--user expects the container of a Compose service");
+  const isFixed = [pod.spec?.securityContext, container?.securityContext].some(
+    (one) => one?.runAsNonRoot || (one?.runAsUser ?? one?.runAsGroup) !== undefined,
+  );
+  if (isFixed)
+    throw new UpgradeError(
+      403,
+      "--user cannot override a numeric user or group of the service, or runAsNonRoot",
+    );
+  return { command, user: first.slice(EXEC_AS.length) };
+}
