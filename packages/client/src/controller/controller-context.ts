@@ -132,10 +132,14 @@ export class ControllerContext {
   }
 
   /** Creates a work queue. `name` is the queue's name in kube-controller-manager's metrics. */
-  workQueue(name: string, work: (key: string) => Promise<void>, workers?: number): WorkQueue {
+  workQueue(
+    name: string | undefined,
+    work: (key: string) => Promise<void>,
+    workers?: number,
+  ): WorkQueue {
     const { clock, logger } = this;
     const registry = this.metrics;
-    const queueMetrics = registry && { registry, name };
+    const queueMetrics = registry && name ? { registry, name } : undefined;
     return new WorkQueue(work, { clock, logger, queueMetrics }, workers);
   }
 

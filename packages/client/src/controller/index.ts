@@ -55,3 +55,4 @@ export { WorkQueue } from "./work-queue.js";
 export { incrementCollisionCount, keepObservedGeneration, writeStatus } from "./write-status.js";
 export { type FlagTexts, ZPages } from "./zpages.js";
 export { MANY_WORKERS } from "./work-queue.js";
+export { QueueController } from "./queue-controller.js";

@@ -3,43 +3,36 @@
  * signatures of other tokens.
  */
 import { CONFIG_MAPS, SECRETS } from "@sagong/api";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE } from "@sagong/client/pki";
 import { planSignatures } from "./plan.js";
 
 const KEY = "kube-public/cluster-info";
 
-export class BootstrapSigner implements Controller {
+export class BootstrapSigner extends QueueController {
   readonly name: string = "bootstrap-signer";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #maps;
   readonly #secrets;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("bootstrap-signer");
-    this.#context = context;
+    super(context);
     this.#maps = context.informer(CONFIG_MAPS, { fieldSelector: "metadata.name=cluster-info" });
     this.#secrets = context.informer(SECRETS, { fieldSelector: `type=${BOOTSTRAP_TOKEN_TYPE}` });
-    this.#queue = new WorkQueue(() => this.#reconcile(), context);
   }
 
   start(): void {
-    this.#maps.onChange(() => this.#queue.add(KEY));
-    this.#secrets.onChange(() => this.#queue.add(KEY));
+    this.#maps.onChange(() => this.queue.add(KEY));
+    this.#secrets.onChange(() => this.queue.add(KEY));
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(): Promise<void> {
+  protected async reconcile(): Promise<void> {
     const map = this.#maps.get(KEY);
     if (!map) return;
     const secrets = this.#secrets
       .list()
       .filter(({ metadata }) => metadata.namespace === BOOTSTRAP_NAMESPACE);
-    const data = planSignatures(map, secrets, this.#context.clock.wallMs());
-    if (data) await this.#context.client.update(CONFIG_MAPS, { ...map, data });
+    const data = planSignatures(map, secrets, this.context.clock.wallMs());
+    if (data) await this.context.client.update(CONFIG_MAPS, { ...map, data });
   }
 }

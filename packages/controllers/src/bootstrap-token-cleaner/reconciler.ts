@@ -1,6 +1,6 @@
 /** Deletes bootstrap tokens when they expire (kube-controller-manager's token-cleaner). */
 import { isApiError, keyOf, keyText, SECRETS } from "@sagong/api";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapExpiryMs } from "@sagong/client/pki";
 
 /**
@@ -8,36 +8,29 @@ import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapExpiryMs } from "@s
  */
 const LOOK_MS = 86_400_000;
 
-export class BootstrapTokenCleaner implements Controller {
+export class BootstrapTokenCleaner extends QueueController {
   readonly name: string = "token-cleaner";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #secrets;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("token-cleaner");
-    this.#context = context;
+    super(context);
     this.#secrets = context.informer(SECRETS, { fieldSelector: `type=${BOOTSTRAP_TOKEN_TYPE}` });
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context);
   }
 
   start(): void {
     this.#secrets.onChange((now) => {
-      if (now?.metadata.namespace === BOOTSTRAP_NAMESPACE) this.#queue.add(keyText(keyOf(now)));
+      if (now?.metadata.namespace === BOOTSTRAP_NAMESPACE) this.queue.add(keyText(keyOf(now)));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const secret = this.#secrets.get(key);
     const endMs = secret && bootstrapExpiryMs(secret);
     if (!secret || endMs === undefined) return;
-    const { clock, client } = this.#context;
+    const { clock, client } = this.context;
     const waitMs = endMs - clock.wallMs();
-    if (waitMs > 0) return this.#queue.addAfter(key, Math.min(waitMs, LOOK_MS));
+    if (waitMs > 0) return this.queue.addAfter(key, Math.min(waitMs, LOOK_MS));
     const { uid, resourceVersion } = secret.metadata;
     try {
       await client.delete(SECRETS, keyOf(secret), { preconditions: { uid, resourceVersion } });

@@ -6,39 +6,32 @@
 import { CLUSTER_ROLES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import { aggregateRules } from "@sagong/api/types";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 
-export class ClusterRoleAggregationController implements Controller {
+export class ClusterRoleAggregationController extends QueueController {
   readonly name: string = "clusterrole-aggregation";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #roles;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("clusterrole-aggregation-controller");
-    this.#context = context;
+    super(context);
     this.#roles = context.informer(CLUSTER_ROLES);
-    this.#queue = new WorkQueue((name) => this.#reconcile(name), context);
   }
 
   start(): void {
     this.#roles.onChange(() => {
       for (const { aggregationRule, metadata } of this.#roles.list())
-        if (aggregationRule) this.#queue.add(metadata.name);
+        if (aggregationRule) this.queue.add(metadata.name);
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const role = this.#roles.get(name);
     const rules = role && aggregateRules(role, this.#roles.list());
     if (!rules || equalTrees(rules, role.rules ?? [])) return;
     const { uid, resourceVersion } = role.metadata;
     const patch = { metadata: { uid, resourceVersion }, rules };
     const options = { type: "merge", fieldManager: "clusterrole-aggregation-controller" } as const;
-    await this.#context.client.patch(CLUSTER_ROLES, { name }, patch, options);
+    await this.context.client.patch(CLUSTER_ROLES, { name }, patch, options);
   }
 }

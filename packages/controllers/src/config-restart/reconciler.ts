@@ -18,10 +18,9 @@ import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/extensions"
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { configNames } from "@sagong/api/types";
 import {
-  type Controller,
   type ControllerContext,
   patchIfUnchanged,
-  type WorkQueue,
+  QueueController,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import { digestsOf } from "./digests.js";
@@ -29,10 +28,8 @@ import { restartPatch } from "./plan.js";
 
 type Workload = Deployment | StatefulSet | DaemonSet;
 
-export class ConfigRestartController implements Controller {
+export class ConfigRestartController extends QueueController {
   readonly name: string = "config-restart";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #workloads: readonly {
     readonly resource: Resource<Workload>;
     readonly informer: Informer<Workload>;
@@ -42,12 +39,11 @@ export class ConfigRestartController implements Controller {
 
   constructor(shared: ControllerContext) {
     const context = shared.as("config-restart-controller");
-    this.#context = context;
+    super(context, "config_restart");
     this.#workloads = [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].map((one) => {
       const resource = one as Resource<Workload>; // Each is one of the three kinds.
       return { resource, informer: context.informer(resource) };
     });
-    this.#queue = context.workQueue("config_restart", (key) => this.#reconcile(key));
   }
 
   start(): void {
@@ -55,13 +51,9 @@ export class ConfigRestartController implements Controller {
       informer.onChange((workload) => {
         if (!workload || !wantsRestartOnChange(workload)) return;
         this.#watchNamespace(workload.metadata.namespace ?? "");
-        this.#queue.add(`${resource.resource}/${keyText(keyOf(workload))}`);
+        this.queue.add(`${resource.resource}/${keyText(keyOf(workload))}`);
       });
     }
-  }
-
-  close(): Promise<void> {
-    return this.#queue.close();
   }
 
   #watchNamespace(namespace: string): void {
@@ -72,7 +64,7 @@ export class ConfigRestartController implements Controller {
         for (const { resource, informer: workloads } of this.#workloads) {
           for (const workload of workloads.list()) {
             if (workload.metadata.namespace === namespace && wantsRestartOnChange(workload))
-              this.#queue.add(`${resource.resource}/${keyText(keyOf(workload))}`);
+              this.queue.add(`${resource.resource}/${keyText(keyOf(workload))}`);
           }
         }
       });
@@ -80,18 +72,18 @@ export class ConfigRestartController implements Controller {
   }
 
   #configInformers(namespace: string) {
-    const configMaps = this.#context.informer(CONFIG_MAPS, { namespace });
-    return [configMaps, this.#context.informer(SECRETS, { namespace })] as const;
+    const configMaps = this.context.informer(CONFIG_MAPS, { namespace });
+    return [configMaps, this.context.informer(SECRETS, { namespace })] as const;
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const [kind, ...rest] = key.split("/");
     const found = this.#workloads.find(({ resource }) => resource.resource === kind);
     const workload = found?.informer.get(rest.join("/"));
     if (!found || !workload?.spec || !wantsRestartOnChange(workload)) return;
     const { namespace = "", annotations = {} } = workload.metadata;
     const [configMaps, secrets] = this.#configInformers(namespace);
-    await this.#context.waitForLists([configMaps, secrets]);
+    await this.context.waitForLists([configMaps, secrets]);
     const names = configNames(workload.spec.template);
     const used = {
       configMaps: names.configMaps.map((name) => configMaps.get(keyText({ namespace, name }))),
@@ -99,7 +91,7 @@ export class ConfigRestartController implements Controller {
     };
     const patch = restartPatch(annotations[CONFIGURATION_DIGEST], digestsOf(used));
     if (!patch) return;
-    const { client } = this.#context;
+    const { client } = this.context;
     await ifFound(patchIfUnchanged(client, found.resource, workload, { ...patch }));
   }
 }

@@ -12,22 +12,19 @@ import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import { errorText } from "@sagong/base";
 import {
   BY_CONTROLLER,
-  type Controller,
   type ControllerContext,
   controllerOf,
   type EventRecorder,
   MutationCache,
+  QueueController,
   referenceTo,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { activeReference, type CronJobEvent, planCronJob } from "./plan.js";
 
-export class CronJobController implements Controller {
+export class CronJobController extends QueueController {
   readonly name: string = "cronjob";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #cronJobs;
   readonly #jobs;
   /** This controller's own writes. They take effect in plans before the informers report them. */
@@ -41,37 +38,32 @@ export class CronJobController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("cronjob-controller");
-    this.#context = context;
+    super(context, "cronjob");
     this.#events = events;
     this.#cronJobs = context.informer(CRON_JOBS);
     this.#jobs = context.informer(JOBS);
     this.#writtenCronJobs = new MutationCache(this.#cronJobs);
     this.#writtenJobs = new MutationCache(this.#jobs);
-    this.#queue = context.workQueue("cronjob", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#cronJobs.onChange((now, _before, latest) => {
-      if (now) this.#queue.add(keyText(keyOf(now)));
+      if (now) this.queue.add(keyText(keyOf(now)));
       else this.#schedules.delete(latest.metadata.uid);
     });
     this.#jobs.onChange((now, before) => {
       const job = now ?? before;
       const owner = job && controllerOf(job);
       if (owner?.kind !== CRON_JOBS.kind) return;
-      this.#queue.add(keyText({ namespace: job?.metadata.namespace, name: owner.name }));
+      this.queue.add(keyText({ namespace: job?.metadata.namespace, name: owner.name }));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const cronJob = this.#writtenCronJobs.get(key);
     if (!cronJob) return;
     const jobs = this.#writtenJobs.index(BY_CONTROLLER).get(cronJob.metadata.uid);
-    const nowMs = this.#context.clock.wallMs();
+    const nowMs = this.context.clock.wallMs();
     const scheduledSinceMs = this.#scheduledSince(cronJob, nowMs);
     const plan = planCronJob({ cronJob, jobs, scheduledSinceMs, nowMs });
     for (const note of plan.notes) this.#recordEvent(cronJob, note);
@@ -90,10 +82,10 @@ export class CronJobController implements Controller {
           active: [...(staying ?? []), activeReference(made)],
         };
     }
-    const { client } = this.#context;
+    const { client } = this.context;
     const change = { object: cronJob, wanted: status, onlyThisVersion: true };
     this.#writtenCronJobs.cacheWrite(await writeStatus(client, CRON_JOBS, change));
-    if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
+    if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
   }
 
   #scheduledSince({ metadata, spec }: Stored<CronJob>, nowMs: number): number | undefined {
@@ -110,7 +102,7 @@ export class CronJobController implements Controller {
    * has its name.
    */
   async #create(cronJob: CronJob, job: Job): Promise<Job | undefined> {
-    const { client } = this.#context;
+    const { client } = this.context;
     try {
       const made = await client.create(JOBS, job);
       this.#writtenJobs.cacheWrite(made);
@@ -134,7 +126,7 @@ export class CronJobController implements Controller {
     if (job.metadata.deletionTimestamp !== undefined) return;
     try {
       const options = { propagationPolicy: "Background", preconditions: { uid } } as const;
-      await this.#context.client.delete(JOBS, keyOf(job), options);
+      await this.context.client.delete(JOBS, keyOf(job), options);
       this.#recordEvent(cronJob, {
         type: "Normal",
         reason: "SuccessfulDelete",

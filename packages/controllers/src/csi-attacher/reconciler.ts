@@ -12,11 +12,10 @@ import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/cs
 import type { VolumeAttachment, VolumeAttachmentStatus } from "@sagong/api/gen/storage-v1";
 import { capabilityOf, csiVolumeOf, entriesOf } from "@sagong/api/types";
 import {
-  type Controller,
   type ControllerContext,
   isBeingDeleted,
   patchIfUnchanged,
-  type WorkQueue,
+  QueueController,
   writeStatus,
 } from "@sagong/client/controller";
 import { DriverAccess } from "../csi-drivers/driver-access.js";
@@ -27,21 +26,18 @@ const NODE_ID = "csi.alpha.kubernetes.io/node-id";
 const VOLUME_ID = "sagong.dev/volume-id";
 const RETRY_MS = 10_000;
 
-export class CsiAttacher implements Controller {
+export class CsiAttacher extends QueueController {
   readonly name: string = "csi-attacher";
-  readonly #context: ControllerContext;
   readonly #drivers: DriverAccess;
-  readonly #queue: WorkQueue;
   readonly #attachments;
   readonly #volumes;
 
   constructor(shared: ControllerContext, calls: StorageDrivers) {
     const context = shared.as("storage-driver-controller");
-    this.#context = context;
+    super(context, "csi_attachments");
     this.#drivers = new DriverAccess(context, calls);
     this.#attachments = context.informer(ATTACHMENTS);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
-    this.#queue = context.workQueue("csi_attachments", (name) => this.#reconcile(name));
   }
 
   start(): void {
@@ -50,18 +46,14 @@ export class CsiAttacher implements Controller {
       const isSame = isBeingDeleted(now) === (before && isBeingDeleted(before));
       // Writing a failure to the status must not trigger an immediate retry.
       if (!isSame || now.status?.attached !== before?.status?.attached)
-        this.#queue.add(now.metadata.name);
+        this.queue.add(now.metadata.name);
     });
     this.#drivers.onChange(() => {
-      for (const { metadata } of this.#attachments.list()) this.#queue.add(metadata.name);
+      for (const { metadata } of this.#attachments.list()) this.queue.add(metadata.name);
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const attachment = this.#attachments.get(name);
     if (!attachment || !this.#drivers.isManagedDriver(attachment.spec.attacher)) return;
     const isOver = isBeingDeleted(attachment);
@@ -72,7 +64,7 @@ export class CsiAttacher implements Controller {
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       await this.#recordFailure(attachment, error.message);
-      this.#queue.addAfter(name, RETRY_MS);
+      this.queue.addAfter(name, RETRY_MS);
     }
   }
 
@@ -124,7 +116,7 @@ export class CsiAttacher implements Controller {
     });
     const left = finalizers.filter((one) => one !== finalizerOf(attachment));
     const metadata = { finalizers: left };
-    await patchIfUnchanged(this.#context.client, ATTACHMENTS, attachment, { metadata });
+    await patchIfUnchanged(this.context.client, ATTACHMENTS, attachment, { metadata });
   }
 
   async #addFinalizer(
@@ -134,14 +126,14 @@ export class CsiAttacher implements Controller {
     if (hasAttacherFinalizer(attachment)) return;
     const { finalizers = [] } = attachment.metadata;
     const metadata = { annotations, finalizers: [...finalizers, finalizerOf(attachment)] };
-    await patchIfUnchanged(this.#context.client, ATTACHMENTS, attachment, { metadata });
+    await patchIfUnchanged(this.context.client, ATTACHMENTS, attachment, { metadata });
   }
 
   async #recordFailure(attachment: Stored<VolumeAttachment>, message: string): Promise<void> {
     const field = isBeingDeleted(attachment) ? "detachError" : "attachError";
     const { status = { attached: false } } = attachment;
     if (status[field]?.message === message) return;
-    const failure = { time: this.#context.nowText(), message };
+    const failure = { time: this.context.nowText(), message };
     await this.#updateStatus(attachment, { ...status, [field]: failure });
   }
 
@@ -149,7 +141,7 @@ export class CsiAttacher implements Controller {
     attachment: Stored<VolumeAttachment>,
     wanted: VolumeAttachmentStatus,
   ): Promise<void> {
-    await writeStatus(this.#context.client, ATTACHMENTS, { object: attachment, wanted });
+    await writeStatus(this.context.client, ATTACHMENTS, { object: attachment, wanted });
   }
 }
 

@@ -8,13 +8,12 @@ import { ControllerService } from "@sagong/api/gen/grpc/csi";
 import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
 import { isAccessibleFromNode, PROVISIONED_BY } from "@sagong/api/types";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
   patchIfUnchanged,
+  QueueController,
   referenceTo,
-  type WorkQueue,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import type { DriverAccess } from "../csi-drivers/driver-access.js";
@@ -26,52 +25,45 @@ const BY_VOLUME: IndexDefinition<VolumeAttachment> = {
 };
 const RETRY_MS = 10_000;
 
-export class VolumeRemover implements Controller {
+export class VolumeRemover extends QueueController {
   readonly name: string = "csi-volume-remover";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
   readonly #drivers: DriverAccess;
-  readonly #queue: WorkQueue;
   readonly #volumes;
   readonly #attachments;
 
   constructor(context: ControllerContext, events: EventRecorder, drivers: DriverAccess) {
-    this.#context = context;
+    super(context, "csi_volumes");
     this.#events = events;
     this.#drivers = drivers;
     this.#volumes = context.informer(VOLUMES);
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
-    this.#queue = context.workQueue("csi_volumes", (name) => this.#reconcile(name));
   }
 
   start(): void {
     this.#volumes.onChange((now) => {
-      if (now) this.#queue.add(now.metadata.name);
+      if (now) this.queue.add(now.metadata.name);
     });
     this.#attachments.onChange((now, before) => {
-      if (!now && before) this.#queue.add(before.spec.source.persistentVolumeName ?? "");
+      if (!now && before) this.queue.add(before.spec.source.persistentVolumeName ?? "");
     });
     this.#drivers.onChange(() => {
-      for (const { metadata } of this.#volumes.list()) this.#queue.add(metadata.name);
+      for (const { metadata } of this.#volumes.list()) this.queue.add(metadata.name);
     });
-  }
-
-  close(): Promise<void> {
-    return this.#queue.close();
   }
 
   /**
    * Removes a released volume in three steps. First deletes the object, which its finalizer keeps
    * in place. Then asks the driver to delete the data. Finally removes the finalizer.
    */
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const volume = this.#volumes.get(name);
     const { csi, persistentVolumeReclaimPolicy: policy } = volume?.spec ?? {};
     const { annotations = {}, finalizers = [], uid } = volume?.metadata ?? {};
     if (!volume || !csi || !finalizers.includes(REMOVAL)) return;
     if (annotations[PROVISIONED_BY] !== csi.driver || !this.#drivers.isManagedDriver(csi.driver))
       return;
-    const { client } = this.#context;
+    const { client } = this.context;
     const { phase } = volume.status ?? {};
     if (!isBeingDeleted(volume)) {
       if (policy === "Delete" && phase === "Released")
@@ -87,7 +79,7 @@ export class VolumeRemover implements Controller {
       const about = referenceTo(VOLUMES, volume);
       const { message } = error;
       this.#events.record({ about, type: "Warning", reason: "VolumeFailedDelete", message });
-      return this.#queue.addAfter(name, RETRY_MS);
+      return this.queue.addAfter(name, RETRY_MS);
     }
     const left = finalizers.filter((one) => one !== REMOVAL);
     await patchIfUnchanged(client, VOLUMES, volume, { metadata: { finalizers: left } });

@@ -29,13 +29,12 @@ import {
   withoutResizeStatus,
 } from "@sagong/api/types";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
   patchIfUnchanged,
+  QueueController,
   referenceTo,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { DriverAccess } from "../csi-drivers/driver-access.js";
@@ -54,39 +53,32 @@ interface Expansion {
   readonly storage: string;
 }
 
-export class CsiResizer implements Controller {
+export class CsiResizer extends QueueController {
   readonly name: string = "csi-resizer";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
   readonly #drivers: DriverAccess;
-  readonly #queue: WorkQueue;
   readonly #claims;
   readonly #volumes;
 
   constructor(shared: ControllerContext, events: EventRecorder, calls: StorageDrivers) {
     const context = shared.as("storage-driver-controller");
-    this.#context = context;
+    super(context, "csi_expansions");
     this.#events = events;
     this.#drivers = new DriverAccess(context, calls);
     this.#claims = context.informer(CLAIMS);
     this.#volumes = context.informer(VOLUMES);
-    this.#queue = context.workQueue("csi_expansions", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#claims.onChange((now) => {
-      if (now) this.#queue.add(keyText(keyOf(now)));
+      if (now) this.queue.add(keyText(keyOf(now)));
     });
     this.#drivers.onChange(() => {
-      for (const claim of this.#claims.list()) this.#queue.add(keyText(keyOf(claim)));
+      for (const claim of this.#claims.list()) this.queue.add(keyText(keyOf(claim)));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const expansion = this.#expansionOf(this.#claims.get(key));
     if (!expansion) return;
     const { claim, asked, storage } = expansion;
@@ -98,7 +90,7 @@ export class CsiResizer implements Controller {
       if (!(error instanceof DriverError)) throw error;
       const why = `resize volume "${asked.name}" by resizer "${asked.driver}" failed: ${error.message}`;
       this.#recordEvent(claim, { type: "Warning", reason: "VolumeResizeFailed", message: why });
-      this.#queue.addAfter(key, RETRY_MS);
+      this.queue.addAfter(key, RETRY_MS);
     }
   }
 
@@ -145,7 +137,7 @@ export class CsiResizer implements Controller {
     { claim, volume }: Expansion,
     { storage, isNodeNext }: { readonly storage: string; readonly isNodeNext: boolean },
   ): Promise<void> {
-    const { client } = this.#context;
+    const { client } = this.context;
     await patchIfUnchanged(client, VOLUMES, volume, { spec: { capacity: { storage } } });
     const done = withoutResizeStatus(claim.status ?? {});
     const wanted: PersistentVolumeClaimStatus = isNodeNext
@@ -161,7 +153,7 @@ export class CsiResizer implements Controller {
     return {
       type: NODE_IS_NEXT,
       status: "True",
-      lastTransitionTime: this.#context.nowText(),
+      lastTransitionTime: this.context.nowText(),
       message:
         "Waiting for user to (re-)start a pod to finish file system resize of volume on node.",
     };

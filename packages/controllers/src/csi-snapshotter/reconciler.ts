@@ -35,13 +35,12 @@ import {
   SECRET_NAMESPACE,
 } from "@sagong/api/types";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
   patchIfUnchanged,
+  QueueController,
   referenceTo,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -59,41 +58,34 @@ const NS_PER_MS = 1e6;
 const PREFIX = "csi.storage.k8s.io/";
 const MERGE = { type: "merge" } as const;
 
-export class CsiSnapshotter implements Controller {
+export class CsiSnapshotter extends QueueController {
   readonly name: string = "csi-snapshotter";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
   readonly #drivers: DriverAccess;
-  readonly #queue: WorkQueue;
   readonly #contents;
   readonly #classes;
   readonly #volumes;
 
   constructor(shared: ControllerContext, events: EventRecorder, calls: StorageDrivers) {
     const context = shared.as("storage-driver-controller");
-    this.#context = context;
+    super(context, "csi_snapshots");
     this.#events = events;
     this.#drivers = new DriverAccess(context, calls);
     this.#contents = context.informer(CONTENTS);
     this.#classes = context.informer(CLASSES);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
-    this.#queue = context.workQueue("csi_snapshots", (name) => this.#reconcile(name));
   }
 
   start(): void {
     this.#contents.onChange((now) => {
-      if (now) this.#queue.add(now.metadata.name);
+      if (now) this.queue.add(now.metadata.name);
     });
     this.#drivers.onChange(() => {
-      for (const { metadata } of this.#contents.list()) this.#queue.add(metadata.name);
+      for (const { metadata } of this.#contents.list()) this.queue.add(metadata.name);
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const content = this.#contents.get(name);
     if (!content || !this.#drivers.isManagedDriver(content.spec.driver)) return;
     const { annotations = {} } = content.metadata;
@@ -111,14 +103,14 @@ export class CsiSnapshotter implements Controller {
     try {
       const snapshot = isTaken ? await this.#createSnapshot(content) : await this.#find(content);
       const wanted = this.#statusOf(content, snapshot);
-      await writeStatus(this.#context.client, CONTENTS, { object: content, wanted });
+      await writeStatus(this.context.client, CONTENTS, { object: content, wanted });
       if (isTaken) await this.#patchMetadata(content, { [BEING_CREATED]: null });
-      if (!snapshot.readyToUse) this.#queue.addAfter(name, UNREADY_MS);
+      if (!snapshot.readyToUse) this.queue.addAfter(name, UNREADY_MS);
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const failure = isTaken ? NOT_TAKEN : NOT_FOUND;
       await this.#recordFailure(content, failure, error);
-      this.#queue.addAfter(name, RETRY_MS);
+      this.queue.addAfter(name, RETRY_MS);
     }
   }
 
@@ -181,7 +173,7 @@ export class CsiSnapshotter implements Controller {
     { snapshotId, sizeBytes, readyToUse, creationTime }: Snapshot,
   ): VolumeSnapshotContentStatus {
     const { seconds, nanos } = creationTime ?? { seconds: 0, nanos: 0 };
-    const madeNs = seconds * NS_PER_SECOND + nanos || this.#context.clock.wallMs() * NS_PER_MS;
+    const madeNs = seconds * NS_PER_SECOND + nanos || this.context.clock.wallMs() * NS_PER_MS;
     return {
       ...status,
       readyToUse,
@@ -202,9 +194,9 @@ export class CsiSnapshotter implements Controller {
     const wanted = {
       ...content.status,
       readyToUse: false,
-      error: { time: this.#context.nowText(), message },
+      error: { time: this.context.nowText(), message },
     };
-    await writeStatus(this.#context.client, CONTENTS, { object: content, wanted });
+    await writeStatus(this.context.client, CONTENTS, { object: content, wanted });
     this.#recordEvent(content, reason, message);
   }
 
@@ -227,10 +219,10 @@ export class CsiSnapshotter implements Controller {
         "SnapshotDeleteError",
         `Failed to delete snapshot: ${error.message}`,
       );
-      return this.#queue.addAfter(name, RETRY_MS);
+      return this.queue.addAfter(name, RETRY_MS);
     }
     const left = finalizers.filter((one) => one !== CONTENT_PROTECTION);
-    await patchIfUnchanged(this.#context.client, CONTENTS, content, {
+    await patchIfUnchanged(this.context.client, CONTENTS, content, {
       metadata: { finalizers: left },
     });
   }
@@ -247,7 +239,7 @@ export class CsiSnapshotter implements Controller {
     labels?: object,
   ): Promise<void> {
     const patch = { metadata: { uid, annotations, ...(labels ? { labels } : {}) } };
-    await this.#context.client.patch(CONTENTS, { name }, patch, MERGE);
+    await this.context.client.patch(CONTENTS, { name }, patch, MERGE);
   }
 
   #recordEvent(content: VolumeSnapshotContent, reason: string, message: string): void {

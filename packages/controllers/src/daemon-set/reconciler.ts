@@ -8,15 +8,14 @@ import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
   keepObservedGeneration,
   PodControl,
+  QueueController,
   RevisionHistory,
   type Revisions,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { FailureBackoff } from "./failure-backoff.js";
@@ -24,10 +23,8 @@ import { daemonTemplate, HASH_LABEL, nodeNameOf, pinToNode } from "./placement.j
 import { isFailed, planDaemonSet } from "./plan.js";
 import type { DaemonChange } from "./rolling-update.js";
 
-export class DaemonSetController implements Controller {
+export class DaemonSetController extends QueueController {
   readonly name: string = "daemonset";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #daemonSets;
   readonly #nodes;
   readonly #pods: PodControl<DaemonSet>;
@@ -36,7 +33,7 @@ export class DaemonSetController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("daemon-set-controller");
-    this.#context = context;
+    super(context, "daemonset");
     this.#daemonSets = context.informer(DAEMON_SETS);
     this.#nodes = context.informer(NODES);
     this.#pods = new PodControl(context, events, {
@@ -48,23 +45,18 @@ export class DaemonSetController implements Controller {
     });
     this.#history = new RevisionHistory(context, { resource: DAEMON_SETS, hashLabel: HASH_LABEL });
     this.#backoff = new FailureBackoff(context.clock);
-    this.#queue = context.workQueue("daemonset", (key) => this.#reconcile(key));
   }
 
   start(): void {
-    this.#pods.watch((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.queue.add(key));
     this.#nodes.onChange((now, before) => {
       // Nodes update their status all the time. Only changes that affect pod placement matter here.
       if (now && before && equalTrees(placementFieldsOf(now), placementFieldsOf(before))) return;
-      for (const daemonSet of this.#daemonSets.list()) this.#queue.add(keyText(keyOf(daemonSet)));
+      for (const daemonSet of this.#daemonSets.list()) this.queue.add(keyText(keyOf(daemonSet)));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const daemonSet = this.#daemonSets.get(key);
     if (!daemonSet || isBeingDeleted(daemonSet)) return;
     const revisions = await this.#history.sync(daemonSet);
@@ -72,8 +64,8 @@ export class DaemonSetController implements Controller {
     const { present } = revisions;
     const hash = present.metadata.labels?.[HASH_LABEL] ?? present.metadata.name;
     const pods = await this.#pods.claim(daemonSet);
-    this.#queue.throttle(key, pods.length);
-    const nowMs = this.#context.clock.wallMs();
+    this.queue.throttle(key, pods.length);
+    const nowMs = this.context.clock.wallMs();
     const plan = planDaemonSet({
       daemonSet,
       nodes: this.#nodes.list(),
@@ -85,9 +77,9 @@ export class DaemonSetController implements Controller {
     const waitMs = this.#pods.waitMs(daemonSet);
     const wanted =
       waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, daemonSet.status);
-    await writeStatus(this.#context.client, DAEMON_SETS, { object: daemonSet, wanted });
-    if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
-    if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
+    await writeStatus(this.context.client, DAEMON_SETS, { object: daemonSet, wanted });
+    if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
+    if (waitMs > 0) return this.queue.addAfter(key, waitMs);
     await this.#applyPodChanges(daemonSet, plan, hash);
     await this.#trimHistory(daemonSet, revisions);
   }

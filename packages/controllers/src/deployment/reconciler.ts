@@ -16,20 +16,19 @@ import {
   applyClaim,
   BY_CONTROLLER,
   BY_NAMESPACE,
-  filterClaimable,
-  type Controller,
   type ControllerContext,
   controllerOf,
   controllerRef,
-  incrementCollisionCount,
   type EventRecorder,
+  filterClaimable,
+  incrementCollisionCount,
+  MANY_WORKERS,
   MutationCache,
   PendingWrites,
   planClaim,
+  QueueController,
   referenceTo,
   selects,
-  MANY_WORKERS,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { HASH_LABEL, hasTemplateOf, nameOf } from "./new-replica-set.js";
@@ -38,11 +37,9 @@ import { type DeploymentAction, planDeployment } from "./plan.js";
 type Create = Extract<DeploymentAction, { kind: "create" }>;
 type Update = Extract<DeploymentAction, { kind: "update" }>;
 
-export class DeploymentController implements Controller {
+export class DeploymentController extends QueueController {
   readonly name: string = "deployment";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #deployments;
   readonly #replicaSets;
   readonly #pods;
@@ -55,20 +52,19 @@ export class DeploymentController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("deployment-controller");
-    this.#context = context;
+    super(context, "deployment", MANY_WORKERS);
     this.#events = events;
     this.#deployments = context.informer(DEPLOYMENTS);
     this.#replicaSets = context.informer(REPLICA_SETS);
     this.#pods = context.informer(PODS);
     this.#written = new MutationCache(this.#replicaSets);
     this.#pendingWrites = new PendingWrites(context.clock);
-    this.#queue = context.workQueue("deployment", (key) => this.#reconcile(key), MANY_WORKERS);
   }
 
   start(): void {
     this.#deployments.onChange((now, _before, latest) => {
       if (!now) this.#pendingWrites.forget(latest.metadata.uid);
-      this.#queue.add(keyText(keyOf(latest)));
+      this.queue.add(keyText(keyOf(latest)));
     });
     this.#replicaSets.onChange((now, before) => {
       // Enqueues the previous and the current owner. For an orphan, also enqueues every deployment
@@ -81,21 +77,17 @@ export class DeploymentController implements Controller {
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
   #enqueueOwner(replicaSet: ReplicaSet): void {
     const owner = controllerOf(replicaSet);
     const { namespace } = replicaSet.metadata;
-    if (owner?.kind === "Deployment") this.#queue.add(keyText({ namespace, name: owner.name }));
+    if (owner?.kind === "Deployment") this.queue.add(keyText({ namespace, name: owner.name }));
   }
 
   #enqueueAdopters(replicaSet: ReplicaSet): void {
     const { namespace = "" } = replicaSet.metadata;
     for (const deployment of this.#deployments.index(BY_NAMESPACE).get(namespace)) {
       if (selects(deployment.spec?.selector, replicaSet)) {
-        this.#queue.add(keyText(keyOf(deployment)));
+        this.queue.add(keyText(keyOf(deployment)));
       }
     }
   }
@@ -112,13 +104,13 @@ export class DeploymentController implements Controller {
     if (replicaSet) this.#enqueueOwner(replicaSet);
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const deployment = this.#deployments.get(key);
     if (!deployment) return;
-    const { client, clock } = this.#context;
+    const { client, clock } = this.context;
     const { uid } = deployment.metadata;
     const waitMs = this.#pendingWrites.waitMs(uid);
-    if (waitMs !== undefined && waitMs > 0) return this.#queue.addAfter(key, waitMs);
+    if (waitMs !== undefined && waitMs > 0) return this.queue.addAfter(key, waitMs);
     if (waitMs !== undefined) await this.#resyncFromServer(deployment);
     const candidates = filterClaimable(this.#written.index(BY_CONTROLLER), deployment);
     const claim = planClaim(deployment, deployment.spec?.selector, candidates);
@@ -131,13 +123,13 @@ export class DeploymentController implements Controller {
     await this.#setRevision(deployment, plan.revision);
     await writeStatus(client, DEPLOYMENTS, { object: deployment, wanted: plan.status });
     if (plan.wakeAtMs !== undefined) {
-      this.#queue.addAfter(key, Math.max(0, plan.wakeAtMs - nowMs));
+      this.queue.addAfter(key, Math.max(0, plan.wakeAtMs - nowMs));
     }
   }
 
   /** Reads the replica sets from the server. Needed after a write to one of them got no answer. */
   async #resyncFromServer({ metadata: { uid = "", namespace } }: Deployment): Promise<void> {
-    const { items } = await this.#context.client.list(REPLICA_SETS, { namespace });
+    const { items } = await this.context.client.list(REPLICA_SETS, { namespace });
     for (const item of items) this.#written.cacheWrite(item);
     this.#pendingWrites.forget(uid);
   }
@@ -149,7 +141,7 @@ export class DeploymentController implements Controller {
   }
 
   async #applyAction(deployment: Stored<Deployment>, action: DeploymentAction): Promise<void> {
-    const { client } = this.#context;
+    const { client } = this.context;
     switch (action.kind) {
       case "create":
         return this.#create(deployment, action);
@@ -177,7 +169,7 @@ export class DeploymentController implements Controller {
       ...(minReadySeconds === (replicaSet.spec?.minReadySeconds ?? 0) ? {} : { minReadySeconds }),
     };
     const patch = { metadata: { resourceVersion, annotations }, spec };
-    const { client } = this.#context;
+    const { client } = this.context;
     const write = client.patch(REPLICA_SETS, keyOf(replicaSet), patch, { type: "merge" });
     this.#written.cacheWrite(await this.#trackWrite(deployment, write));
     if (replicas === before) return;
@@ -221,7 +213,7 @@ export class DeploymentController implements Controller {
       },
     };
     try {
-      const write = this.#context.client.create(REPLICA_SETS, replicaSet);
+      const write = this.context.client.create(REPLICA_SETS, replicaSet);
       this.#written.cacheWrite(await this.#trackWrite(deployment, write));
     } catch (error) {
       if (!isApiError(error, "AlreadyExists")) throw error;
@@ -237,7 +229,7 @@ export class DeploymentController implements Controller {
    */
   async #resolveCollision(deployment: Deployment, name: string): Promise<void> {
     const { namespace, uid } = deployment.metadata;
-    const { client } = this.#context;
+    const { client } = this.context;
     const there = await client.get(REPLICA_SETS, { namespace, name });
     this.#written.cacheWrite(there);
     if (controllerOf(there)?.uid === uid && hasTemplateOf(deployment, there)) return;
@@ -250,7 +242,7 @@ export class DeploymentController implements Controller {
     if (revision === undefined || annotations?.[REVISION_ANNOTATION] === text) return;
     const patch = { metadata: { uid, annotations: { [REVISION_ANNOTATION]: text } } };
     // A write through the status subresource leaves the generation unchanged.
-    await this.#context.client.patch(DEPLOYMENTS, keyOf(deployment), patch, {
+    await this.context.client.patch(DEPLOYMENTS, keyOf(deployment), patch, {
       type: "merge",
       subresource: "status",
     });

@@ -20,13 +20,12 @@ import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import {
   BY_NAMESPACE,
-  type Controller,
   type ControllerContext,
   controllerOf,
   type EventRecorder,
+  QueueController,
   referenceTo,
   selectPods,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -42,11 +41,9 @@ interface WithReplicas extends KubeObject {
   readonly spec?: { readonly replicas?: number | undefined } | undefined;
 }
 
-export class DisruptionController implements Controller {
+export class DisruptionController extends QueueController {
   readonly name: string = "disruption";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #budgets;
   readonly #pods;
   /** Informers of the possible controllers of pods, by `apiVersion/kind`. */
@@ -54,7 +51,7 @@ export class DisruptionController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("disruption-controller");
-    this.#context = context;
+    super(context, "disruption");
     this.#events = events;
     this.#budgets = context.informer(POD_DISRUPTION_BUDGETS);
     this.#pods = context.informer(PODS);
@@ -64,12 +61,11 @@ export class DisruptionController implements Controller {
         context.informer<WithReplicas>(resource),
       ]),
     );
-    this.#queue = context.workQueue("disruption", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#budgets.onChange((now) => {
-      if (now) this.#queue.add(keyText(keyOf(now)));
+      if (now) this.queue.add(keyText(keyOf(now)));
     });
     this.#pods.onChange((now, before) => {
       for (const pod of [now, before]) if (pod) this.#enqueueBudgetsOf(pod);
@@ -82,12 +78,8 @@ export class DisruptionController implements Controller {
     }
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
   #enqueue(budget: PodDisruptionBudget): void {
-    this.#queue.add(keyText(keyOf(budget)));
+    this.queue.add(keyText(keyOf(budget)));
   }
 
   #enqueueBudgetsOf(pod: Pod): void {
@@ -100,13 +92,13 @@ export class DisruptionController implements Controller {
     return this.#budgets.index(BY_NAMESPACE).get(object?.metadata.namespace ?? "");
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const budget = this.#budgets.get(key);
     if (!budget) return;
     const { namespace } = budget.metadata;
     const pods = selectPods(this.#pods, namespace, budget.spec?.selector);
-    this.#queue.throttle(key, pods.length, US_A_POD);
-    const nowMs = this.#context.clock.wallMs();
+    this.queue.throttle(key, pods.length, US_A_POD);
+    const nowMs = this.context.clock.wallMs();
     const scaleOf = (owner: OwnerReference) => this.#scaleOf(owner, namespace);
     const { status, wakeAtMs, unmanaged } = planBudget({ budget, pods, scaleOf, nowMs });
     const about = referenceTo(POD_DISRUPTION_BUDGETS, budget);
@@ -115,8 +107,8 @@ export class DisruptionController implements Controller {
     // The write must fail if the API server allowed an eviction meanwhile. Then the budget is
     // calculated again.
     const change = { object: budget, wanted: status, onlyThisVersion: true };
-    await writeStatus(this.#context.client, POD_DISRUPTION_BUDGETS, change);
-    if (wakeAtMs !== undefined) this.#queue.addAfter(key, wakeAtMs - nowMs);
+    await writeStatus(this.context.client, POD_DISRUPTION_BUDGETS, change);
+    if (wakeAtMs !== undefined) this.queue.addAfter(key, wakeAtMs - nowMs);
   }
 
   /**

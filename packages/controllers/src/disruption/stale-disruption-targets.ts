@@ -6,48 +6,36 @@ import { keyOf, keyText, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { withCondition } from "@sagong/api/kinds";
 import { isActive } from "@sagong/api/types";
-import {
-  type Controller,
-  type ControllerContext,
-  type WorkQueue,
-  writeStatus,
-} from "@sagong/client/controller";
+import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
 import { DELETION_LIMIT_MS } from "./plan.js";
 
 const TYPE = "DisruptionTarget";
 
-export class StaleTargetController implements Controller {
+export class StaleTargetController extends QueueController {
   readonly name: string = "stale-disruption-target";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #pods;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("disruption-controller");
-    this.#context = context;
+    super(context, "stale_pod_disruption");
     this.#pods = context.informer(PODS);
-    this.#queue = context.workQueue("stale_pod_disruption", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#pods.onChange((now) => {
-      if (now && staleAtMs(now) !== undefined) this.#queue.add(keyText(keyOf(now)));
+      if (now && staleAtMs(now) !== undefined) this.queue.add(keyText(keyOf(now)));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     const atMs = pod && staleAtMs(pod);
     if (!pod || atMs === undefined) return;
-    const { client, clock } = this.#context;
+    const { client, clock } = this.context;
     const leftMs = atMs - clock.wallMs();
-    if (leftMs > 0) return this.#queue.addAfter(key, leftMs);
+    if (leftMs > 0) return this.queue.addAfter(key, leftMs);
     const condition = { type: TYPE, status: "False" };
-    const { status: wanted } = withCondition(pod, condition, this.#context.nowText());
+    const { status: wanted } = withCondition(pod, condition, this.context.nowText());
     // The write must fail if the pod changed, because its node writes conditions, too.
     await writeStatus(client, PODS, { object: pod, wanted, onlyThisVersion: true });
   }

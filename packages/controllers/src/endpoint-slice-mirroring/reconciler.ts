@@ -2,19 +2,17 @@
 import { ENDPOINT_SLICES, ENDPOINTS, keyOf, keyText, type KubeObject, SERVICES } from "@sagong/api";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
+  QueueController,
   referenceTo,
   SliceControl,
-  type WorkQueue,
 } from "@sagong/client/controller";
 import { MAX_PER_SUBSET, MIRRORED_BY, planMirror } from "./plan.js";
 
-export class EndpointSliceMirroringController implements Controller {
+export class EndpointSliceMirroringController extends QueueController {
   readonly name: string = "endpointslicemirroring";
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #endpoints;
   readonly #services;
   readonly #slices;
@@ -22,18 +20,18 @@ export class EndpointSliceMirroringController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("endpointslicemirroring-controller");
+    super(context, "endpoint_slice_mirroring");
     this.#events = events;
     this.#endpoints = context.informer(ENDPOINTS);
     this.#services = context.informer(SERVICES);
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#control = new SliceControl(context, MIRRORED_BY);
-    this.#queue = context.workQueue("endpoint_slice_mirroring", (key) => this.#reconcile(key));
   }
 
   start(): void {
     const enqueue = (now: KubeObject | undefined, before: KubeObject | undefined): void => {
       const object = now ?? before;
-      if (object) this.#queue.add(keyText(keyOf(object)));
+      if (object) this.queue.add(keyText(keyOf(object)));
     };
     this.#endpoints.onChange(enqueue);
     this.#services.onChange((now, before) => {
@@ -44,15 +42,11 @@ export class EndpointSliceMirroringController implements Controller {
       const { labels, namespace } = (now ?? before)?.metadata ?? {};
       const name = labels?.[SERVICE_LABEL];
       if (name && labels?.[MANAGED_BY_LABEL] === MIRRORED_BY)
-        this.#queue.add(keyText({ namespace, name }));
+        this.queue.add(keyText({ namespace, name }));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const endpoints = this.#endpoints.get(key);
     const { slices, skipped } = planMirror(endpoints, this.#services.get(key));
     const [namespace = "", name = ""] = key.split("/");

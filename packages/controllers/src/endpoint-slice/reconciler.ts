@@ -20,16 +20,15 @@ import type { ObjectClient } from "@sagong/client";
 import {
   BY_LABEL,
   BY_NODE,
-  type Controller,
   type ControllerContext,
   createIfMissing,
   deleteByUid,
   type EventRecorder,
   labelKey,
+  MANY_WORKERS,
+  QueueController,
   referenceTo,
   SliceControl,
-  MANY_WORKERS,
-  type WorkQueue,
 } from "@sagong/client/controller";
 import { balanceZones, clientCpuOf, isBalancedByZone } from "./balance-zones.js";
 import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.js";
@@ -42,12 +41,11 @@ import { BY_SELECTOR, servicesSelecting } from "./selecting-services.js";
  */
 const US_AN_ENDPOINT = 10;
 
-export class EndpointSliceController implements Controller {
+export class EndpointSliceController extends QueueController {
   readonly name: string = "endpointslice";
   /** Client for Endpoints. Kubernetes has a separate controller for them, with its own identity. */
   readonly #client: ObjectClient;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #services;
   readonly #pods;
   readonly #nodes;
@@ -62,6 +60,7 @@ export class EndpointSliceController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("endpointslice-controller");
+    super(context, "endpoint_slice", MANY_WORKERS);
     this.#client = shared.as("endpoint-controller").client;
     this.#events = events;
     this.#services = context.informer(SERVICES);
@@ -70,7 +69,6 @@ export class EndpointSliceController implements Controller {
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#endpoints = context.informer(ENDPOINTS);
     this.#control = new SliceControl(context, MANAGED_BY);
-    this.#queue = context.workQueue("endpoint_slice", (key) => this.#reconcile(key), MANY_WORKERS);
   }
 
   start(): void {
@@ -81,7 +79,7 @@ export class EndpointSliceController implements Controller {
     this.#slices.onChange((now, before) => {
       const object = now ?? before;
       const name = object?.metadata.labels?.[SERVICE_LABEL];
-      if (name) this.#queue.add(keyText({ namespace: object.metadata.namespace, name }));
+      if (name) this.queue.add(keyText({ namespace: object.metadata.namespace, name }));
     });
     this.#endpoints.onChange((now, before) => this.#enqueue(now ?? before));
     this.#pods.onChange((now, before) => {
@@ -91,17 +89,13 @@ export class EndpointSliceController implements Controller {
       const isMoved = !now || !before || zoneOf(now) !== zoneOf(before);
       if (isMoved) this.#enqueueServicesOn(node);
       if (!isMoved && clientCpuOf(now) === clientCpuOf(before)) return;
-      for (const key of this.#balanced) this.#queue.add(key);
+      for (const key of this.#balanced) this.queue.add(key);
     });
-  }
-
-  close(): Promise<void> {
-    return this.#queue.close();
   }
 
   /** Enqueues a service. `object` is either the service or another object with the same name. */
   #enqueue(object: KubeObject | undefined): void {
-    if (object) this.#queue.add(keyText(keyOf(object)));
+    if (object) this.queue.add(keyText(keyOf(object)));
   }
 
   #enqueueServicesOf({ metadata }: Pod): void {
@@ -114,7 +108,7 @@ export class EndpointSliceController implements Controller {
     for (const pod of pods) this.#enqueueServicesOf(pod);
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const service = this.#services.get(key);
     if (service && isBalancedByZone(service)) this.#balanced.add(key);
     else this.#balanced.delete(key);
@@ -126,7 +120,7 @@ export class EndpointSliceController implements Controller {
     // One label reduces the number of pods. The plan checks the remaining labels.
     const [label] = Object.entries(service.spec?.selector ?? {});
     const pods = label ? this.#pods.index(BY_LABEL).get(labelKey(namespace, label)) : [];
-    this.#queue.throttle(key, pods.length, US_AN_ENDPOINT);
+    this.queue.throttle(key, pods.length, US_AN_ENDPOINT);
     const nodeOf = (name: string): Node | undefined => this.#nodes.get(name);
     const present = this.#control.of(keyOf(service));
     const planned = planEndpointSlices(service, { pods, nodeOf, present });

@@ -7,11 +7,10 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { volumeClaimNames } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
+  QueueController,
   referenceTo,
-  type WorkQueue,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import { planEphemeral } from "./plan.js";
@@ -24,21 +23,18 @@ const BY_CLAIM: IndexDefinition<Pod> = {
       : [],
 };
 
-export class EphemeralVolumeController implements Controller {
+export class EphemeralVolumeController extends QueueController {
   readonly name: string = "ephemeral-volume-controller";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #pods;
   readonly #claims;
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("ephemeral-volume-controller");
-    this.#context = context;
+    super(context, "ephemeral_volume");
     this.#events = events;
     this.#pods = context.informer(PODS);
     this.#claims = context.informer(CLAIMS);
-    this.#queue = context.workQueue("ephemeral_volume", (key) => this.#reconcile(key));
   }
 
   start(): void {
@@ -46,20 +42,16 @@ export class EphemeralVolumeController implements Controller {
       // A pod's volumes never change. Therefore a pod only needs a check when it is new, or when
       // one of its claims is deleted.
       if (now && hasEphemeral(now) && now.metadata.uid !== before?.metadata.uid)
-        this.#queue.add(keyText(keyOf(now)));
+        this.queue.add(keyText(keyOf(now)));
     });
     this.#claims.onChange((now, before) => {
       if (now || !before) return;
       for (const pod of this.#pods.index(BY_CLAIM).get(keyText(keyOf(before))))
-        this.#queue.add(keyText(keyOf(pod)));
+        this.queue.add(keyText(keyOf(pod)));
     });
   }
 
-  async close(): Promise<void> {
-    await this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     if (!pod) return;
     const { namespace } = pod.metadata;
@@ -67,7 +59,7 @@ export class EphemeralVolumeController implements Controller {
     for (const plan of planEphemeral(pod, find)) {
       if (plan.kind === "taken") throw this.#recordFailure(pod, plan.volume, plan.why);
       try {
-        await this.#context.client.create(CLAIMS, plan.claim);
+        await this.context.client.create(CLAIMS, plan.claim);
       } catch (error) {
         if (isApiError(error, "AlreadyExists")) continue; // We created the claim; the informer is late.
         const why = `create PVC ${plan.claim.metadata.name}: ${errorText(error)}`;

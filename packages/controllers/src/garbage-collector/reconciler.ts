@@ -9,13 +9,12 @@
 import { apiVersionOf, isApiError, keyOf, type KubeObject, type Resource } from "@sagong/api";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   patchIfUnchanged,
+  QueueController,
   type ResourcesChange,
   ServedResources,
-  type WorkQueue,
 } from "@sagong/client/controller";
 import { type GraphNode, OwnerGraph } from "./owner-graph.js";
 import {
@@ -30,28 +29,21 @@ import {
 /** Number of parallel workers: default of kube-controller-manager's --concurrent-gc-syncs. */
 const WORKERS = 20;
 
-export class GarbageCollector implements Controller {
+export class GarbageCollector extends QueueController {
   readonly name: string = "garbagecollector";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #graph = new OwnerGraph();
   readonly #served: ServedResources;
   #resources: readonly Resource[];
 
   constructor(shared: ControllerContext, events: EventRecorder, resources: readonly Resource[]) {
     const context = shared.as("generic-garbage-collector");
-    this.#context = context;
+    super(context, "garbage_collector_attempt_to_delete", WORKERS);
     this.#events = events;
     this.#resources = resources.filter(isMonitored);
     for (const resource of this.#resources) context.informer(resource);
     this.#served = new ServedResources(context, resources, (change) =>
       this.#resyncMonitors(change),
-    );
-    this.#queue = context.workQueue(
-      "garbage_collector_attempt_to_delete",
-      (uid) => this.#reconcile(uid),
-      WORKERS,
     );
   }
 
@@ -60,23 +52,23 @@ export class GarbageCollector implements Controller {
     this.#served.start();
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await this.#served.close();
-    await this.#queue.close();
+    await this.queue.close();
   }
 
   #watchResource(resource: Resource): void {
-    this.#context.informer(resource).onChange((now, before) => {
+    this.context.informer(resource).onChange((now, before) => {
       if (!now) return before && this.#forget(before);
       const { uid, ownerReferences = [], deletionTimestamp } = now.metadata;
       const affected = this.#graph.set({ resource, object: now });
-      if (ownerReferences.length > 0 || deletionTimestamp !== undefined) this.#queue.add(uid);
-      for (const other of affected) this.#queue.add(other);
+      if (ownerReferences.length > 0 || deletionTimestamp !== undefined) this.queue.add(uid);
+      for (const other of affected) this.queue.add(other);
     });
   }
 
   #forget(object: KubeObject): void {
-    for (const other of this.#graph.delete(object)) this.#queue.add(other);
+    for (const other of this.#graph.delete(object)) this.queue.add(other);
   }
 
   /**
@@ -88,13 +80,13 @@ export class GarbageCollector implements Controller {
     this.#resources = [...others, ...added.filter(isMonitored)];
     for (const resource of added.filter(isMonitored)) this.#watchResource(resource);
     for (const resource of removed.filter(isMonitored)) {
-      const left = this.#context.informer(resource).list();
-      await this.#context.closeInformers(resource);
+      const left = this.context.informer(resource).list();
+      await this.context.closeInformers(resource);
       for (const object of left) this.#forget(object);
     }
   }
 
-  async #reconcile(uid: string): Promise<void> {
+  protected async reconcile(uid: string): Promise<void> {
     const known = this.#graph.get(uid);
     if (!known) return;
     const { deletionTimestamp, finalizers = [] } = known.object.metadata;
@@ -133,7 +125,7 @@ export class GarbageCollector implements Controller {
         // The informer reports the new version, which is then deleted.
         if (action.unblocked && blocksAnyOwner(known))
           return this.#setOwners(known, action.unblocked);
-        await this.#context.client.delete(resource, keyOf(object), {
+        await this.context.client.delete(resource, keyOf(object), {
           propagationPolicy: action.policy,
           preconditions: { uid, resourceVersion },
         });
@@ -161,7 +153,7 @@ export class GarbageCollector implements Controller {
     if (!resource || (resource.namespaced && namespace === undefined)) return "solid";
     try {
       const key = resource.namespaced ? { namespace, name: owner.name } : { name: owner.name };
-      const there = await this.#context.client.get(resource, key);
+      const there = await this.context.client.get(resource, key);
       if (there.metadata.uid !== owner.uid) return "dangling";
       return isForegroundDeleting(there) ? "waiting" : "solid";
     } catch (error) {
@@ -182,8 +174,8 @@ export class GarbageCollector implements Controller {
   async #deleteDependents({ resource, object }: GraphNode): Promise<void> {
     const { uid } = object.metadata;
     const waiting = this.#graph.dependentsOf(uid);
-    this.#queue.throttle(uid, waiting.length);
-    for (const dependent of waiting) this.#queue.add(dependent.object.metadata.uid);
+    this.queue.throttle(uid, waiting.length);
+    for (const dependent of waiting) this.queue.add(dependent.object.metadata.uid);
     if (waiting.some((dependent) => blocksOwnerDeletion(dependent.object, uid))) return;
     await this.#dropFinalizer({ resource, object }, FOREGROUND);
   }
@@ -209,13 +201,13 @@ export class GarbageCollector implements Controller {
     owners: readonly OwnerReference[],
   ): Promise<void> {
     const metadata = { ownerReferences: owners };
-    await patchIfUnchanged(this.#context.client, resource, object, { metadata });
+    await patchIfUnchanged(this.context.client, resource, object, { metadata });
   }
 
   async #dropFinalizer({ resource, object }: GraphNode, finalizer: string): Promise<void> {
     const { finalizers = [] } = object.metadata;
     const kept = finalizers.filter((one) => one !== finalizer);
-    await patchIfUnchanged(this.#context.client, resource, object, {
+    await patchIfUnchanged(this.context.client, resource, object, {
       metadata: { finalizers: kept },
     });
   }

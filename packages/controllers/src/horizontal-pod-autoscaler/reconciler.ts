@@ -22,12 +22,11 @@ import { selectorText } from "@sagong/api/selectors";
 import { errorText, type Timer } from "@sagong/base";
 import {
   BY_NAMESPACE,
-  type Controller,
   type ControllerContext,
   type EventRecorder,
+  QueueController,
   referenceTo,
   selectPods,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { initialHistory, type ScalingHistory, withChange } from "./behavior.js";
@@ -42,11 +41,9 @@ import { findTarget, podLabels, type ScaleTarget, setScale } from "./scale-targe
 /** Default of --horizontal-pod-autoscaler-sync-period. */
 const PERIOD_MS = 15_000;
 
-export class HorizontalPodAutoscalerController implements Controller {
+export class HorizontalPodAutoscalerController extends QueueController {
   readonly name: string = "horizontal-pod-autoscaler";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #autoscalers;
   readonly #pods;
   /** Scaling histories by the autoscaler's key. */
@@ -59,30 +56,29 @@ export class HorizontalPodAutoscalerController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("horizontal-pod-autoscaler");
-    this.#context = context;
+    super(context, "horizontalpodautoscaler");
     this.#events = events;
     this.#outside = new ExternalMetrics(context.client);
     this.#autoscalers = context.informer(HORIZONTAL_POD_AUTOSCALERS);
     this.#pods = context.informer(PODS);
     this.#services = new OnDemandServices(context, (key) => {
       // Only stopped targets need a check now. Running targets are checked periodically.
-      if (!this.#runningSinceMs.has(key)) this.#queue.add(key);
+      if (!this.#runningSinceMs.has(key)) this.queue.add(key);
     });
-    this.#queue = context.workQueue("horizontalpodautoscaler", (key) => this.#reconcile(key));
   }
 
   start(): void {
-    this.#services.start((key) => this.#queue.add(key));
+    this.#services.start((key) => this.queue.add(key));
     this.#autoscalers.onChange((now, before) => {
       this.#updateSyncTimer();
       const either = now ?? before;
-      if (either && !equalTrees(now?.spec, before?.spec)) this.#queue.add(keyText(keyOf(either)));
+      if (either && !equalTrees(now?.spec, before?.spec)) this.queue.add(keyText(keyOf(either)));
     });
   }
 
-  close(): Promise<void> {
+  override close(): Promise<void> {
     this.#round?.cancel();
-    return this.#queue.close();
+    return this.queue.close();
   }
 
   #updateSyncTimer(): void {
@@ -90,15 +86,15 @@ export class HorizontalPodAutoscalerController implements Controller {
     if (isNeeded === (this.#round !== undefined)) return;
     this.#round?.cancel();
     this.#round = isNeeded
-      ? this.#context.clock.schedule(PERIOD_MS, () => {
+      ? this.context.clock.schedule(PERIOD_MS, () => {
           this.#round = undefined;
-          for (const one of this.#autoscalers.list()) this.#queue.add(keyText(keyOf(one)));
+          for (const one of this.#autoscalers.list()) this.queue.add(keyText(keyOf(one)));
           this.#updateSyncTimer();
         })
       : undefined;
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const autoscaler = this.#autoscalers.get(key);
     if (!autoscaler?.spec || !stopsWhenIdle(autoscaler.spec)) {
       this.#runningSinceMs.delete(key);
@@ -108,7 +104,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       this.#histories.delete(key);
       return;
     }
-    const target = await findTarget(this.#context.client, autoscaler);
+    const target = await findTarget(this.context.client, autoscaler);
     if ("failure" in target) {
       const reason = "FailedGetScale";
       this.#recordEvent(autoscaler, { type: "Warning", reason, message: target.failure });
@@ -128,7 +124,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       currentReplicas: target.replicas,
       currentMetrics: plan.metrics,
       ...(isDone ? { desiredReplicas: plan.replicas } : {}),
-      ...(scaled?.status === "True" ? { lastScaleTime: this.#context.nowText() } : {}),
+      ...(scaled?.status === "True" ? { lastScaleTime: this.context.nowText() } : {}),
     });
   }
 
@@ -139,7 +135,7 @@ export class HorizontalPodAutoscalerController implements Controller {
   ): Promise<ScalingPlan> {
     const { namespace = "" } = autoscaler.metadata;
     const { replicas, selector } = target;
-    const nowMs = this.#context.clock.wallMs();
+    const nowMs = this.context.clock.wallMs();
     const history =
       this.#histories.get(keyText(keyOf(autoscaler))) ?? initialHistory(replicas, nowMs);
     const isOnDemand = stopsWhenIdle(wanted);
@@ -173,7 +169,7 @@ export class HorizontalPodAutoscalerController implements Controller {
   ): Promise<ScalingPlan | undefined> {
     const key = keyText(keyOf(autoscaler));
     const use = await this.#services.trackTraffic(autoscaler, podLabels(object));
-    const nowMs = this.#context.clock.wallMs();
+    const nowMs = this.context.clock.wallMs();
     const runningSinceMs = this.#runningSinceMs.get(key) ?? nowMs;
     if (replicas > 0) this.#runningSinceMs.set(key, runningSinceMs);
     else this.#runningSinceMs.delete(key);
@@ -183,7 +179,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     const plan = planByTraffic(workload, history);
     if (plan?.replicas === 0) this.#runningSinceMs.delete(key);
     const idleMs = idleAtMs(workload);
-    if (idleMs !== undefined && idleMs > nowMs) this.#queue.addAfter(key, idleMs - nowMs);
+    if (idleMs !== undefined && idleMs > nowMs) this.queue.addAfter(key, idleMs - nowMs);
     if (use.obstacle !== undefined)
       this.#recordEvent(autoscaler, {
         type: "Warning",
@@ -198,7 +194,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     labelSelector: string,
   ): Promise<readonly PodMetrics[] | Failure> {
     try {
-      const { items } = await this.#context.client.list(POD_METRICS, { namespace, labelSelector });
+      const { items } = await this.context.client.list(POD_METRICS, { namespace, labelSelector });
       return items.length > 0
         ? items
         : { failure: "no metrics returned from resource metrics API" };
@@ -217,7 +213,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     target: ScaleTarget,
     { replicas, reason, history }: ScalingPlan,
   ): Promise<ConditionUpdate | undefined> {
-    const { client, clock } = this.#context;
+    const { client, clock } = this.context;
     if (replicas === undefined || replicas === target.replicas) return undefined;
     const what = `New size: ${replicas}; reason: ${reason}`;
     try {
@@ -259,10 +255,10 @@ export class HorizontalPodAutoscalerController implements Controller {
     counts: Partial<NonNullable<HorizontalPodAutoscaler["status"]>> = {},
   ): Promise<void> {
     const before = autoscaler.status ?? { desiredReplicas: 0 };
-    const conditions = mergeConditions(before.conditions ?? [], findings, this.#context.nowText());
+    const conditions = mergeConditions(before.conditions ?? [], findings, this.context.nowText());
     const wanted = { ...before, ...counts, conditions };
     const change = { object: autoscaler, wanted };
-    await writeStatus(this.#context.client, HORIZONTAL_POD_AUTOSCALERS, change);
+    await writeStatus(this.context.client, HORIZONTAL_POD_AUTOSCALERS, change);
   }
 }
 

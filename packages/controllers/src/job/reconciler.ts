@@ -3,13 +3,12 @@ import { JOBS, PODS, type Stored } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   MutationCache,
   PodControl,
+  QueueController,
   referenceTo,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Failures } from "./backoff.js";
@@ -19,11 +18,9 @@ import { OrphanedPods } from "./orphaned-pods.js";
 import { type JobPlan, planJob } from "./plan.js";
 import { removeTrackingFinalizer } from "./release-pod.js";
 
-export class JobController implements Controller {
+export class JobController extends QueueController {
   readonly name: string = "job";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #queue: WorkQueue;
   readonly #jobs;
   readonly #podInformer;
   readonly #pods: PodControl<Job>;
@@ -43,7 +40,7 @@ export class JobController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("job-controller");
-    this.#context = context;
+    super(context, "job");
     this.#events = events;
     this.#jobs = context.informer(JOBS);
     this.#podInformer = context.informer(PODS);
@@ -56,7 +53,6 @@ export class JobController implements Controller {
       finalizer: TRACKING,
     });
     this.#orphans = new OrphanedPods(context);
-    this.#queue = context.workQueue("job", (key) => this.#reconcile(key));
   }
 
   start(): void {
@@ -66,28 +62,28 @@ export class JobController implements Controller {
     this.#jobs.onChange((now, _before, latest) => {
       if (!now) this.#failures.delete(latest.metadata.uid);
     });
-    this.#pods.watch((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.queue.add(key));
     this.#orphans.start();
   }
 
-  async close(): Promise<void> {
-    await Promise.all([this.#queue.close(), this.#orphans.close()]);
+  override async close(): Promise<void> {
+    await Promise.all([this.queue.close(), this.#orphans.close()]);
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const job = this.#written.get(key);
     if (!job || isManagedByOthers(job)) return;
     const { uid } = job.metadata;
     const pods = await this.#pods.claim(job);
-    this.#queue.throttle(key, pods.length);
+    this.queue.throttle(key, pods.length);
     if (isFinished(job)) {
       this.#failures.delete(uid);
       return this.#removePodFinalizers(pods.filter(isTracked));
     }
     // A pod that was created but not reported by the informer yet would be missing in every count.
     const waitMs = this.#pods.waitMs(job);
-    if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
-    const nowMs = this.#context.clock.wallMs();
+    if (waitMs > 0) return this.queue.addAfter(key, waitMs);
+    const nowMs = this.context.clock.wallMs();
     const failures = this.#failures.get(uid);
     const plan = planJob({ job, pods, failures, nowMs });
     const refusal = await this.#create(job, plan);
@@ -96,7 +92,7 @@ export class JobController implements Controller {
     this.#failures.set(uid, plan.failures);
     await this.#removePodFinalizers(plan.release);
     if (plan.remove.length > 0) await this.#pods.remove(job, plan.remove);
-    if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
+    if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (refusal) throw refusal.error;
   }
 
@@ -118,7 +114,7 @@ export class JobController implements Controller {
    * version is planned again.
    */
   async #writeStatus(job: Stored<Job>, wanted: Job["status"]): Promise<void> {
-    const { client } = this.#context;
+    const { client } = this.context;
     const written = await writeStatus(client, JOBS, { object: job, wanted, onlyThisVersion: true });
     this.#written.cacheWrite(written);
     this.#recordEvents(written, job);
@@ -133,7 +129,7 @@ export class JobController implements Controller {
         // arrives.
         this.#released.add(uid);
         try {
-          await removeTrackingFinalizer(this.#context.client, pod);
+          await removeTrackingFinalizer(this.context.client, pod);
         } catch (error) {
           this.#released.delete(uid);
           throw error;

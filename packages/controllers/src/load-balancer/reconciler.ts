@@ -11,10 +11,9 @@ import { isApiError, keyOf, keyText, SERVICES, type Stored } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { IpFamily } from "@sagong/api/meta";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
-  type WorkQueue,
+  QueueController,
   writeStatus,
 } from "@sagong/client/controller";
 import { AddressPool } from "./address-pool.js";
@@ -22,12 +21,10 @@ import { AddressPool } from "./address-pool.js";
 /** Time until the next attempt if no address was available. */
 const RETRY_MS = 10_000;
 
-export class LoadBalancerController implements Controller {
+export class LoadBalancerController extends QueueController {
   readonly name: string = "service-lb-controller";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
   readonly #pool: AddressPool;
-  readonly #queue: WorkQueue;
   readonly #services;
   /** Addresses that were assigned, but are not visible in the informer yet, by service key. */
   readonly #promised = new Map<string, readonly string[]>();
@@ -35,12 +32,11 @@ export class LoadBalancerController implements Controller {
   /** Throws `RangeError` if the pool is invalid. */
   constructor(shared: ControllerContext, events: EventRecorder, pool: readonly string[]) {
     const context = shared.as("service-controller");
-    this.#context = context;
+    // One worker only, so that two services never get the same free address.
+    super(context, "service", 1);
     this.#events = events;
     this.#pool = new AddressPool(pool);
     this.#services = context.informer(SERVICES);
-    // One worker only, so that two services never get the same free address.
-    this.#queue = context.workQueue("service", (key) => this.#reconcile(key), 1);
   }
 
   start(): void {
@@ -53,18 +49,14 @@ export class LoadBalancerController implements Controller {
         isManagedService(before) &&
         addressesOf(before).some(this.#isOfPool);
       if (had && !(now && isManagedService(now))) this.#recordDeletion(service);
-      if (now && isManagedService(now)) this.#queue.add(key);
+      if (now && isManagedService(now)) this.queue.add(key);
       else this.#promised.delete(key);
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
   readonly #isOfPool = (ip: string): boolean => this.#pool.has(ip);
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const service = this.#services.get(key);
     if (!service || !isManagedService(service) || service.metadata.deletionTimestamp !== undefined)
       return;
@@ -78,13 +70,13 @@ export class LoadBalancerController implements Controller {
     if (typeof found === "string") {
       const message = `Error syncing load balancer: failed to ensure load balancer: ${found}`;
       this.#recordEvent(service, "SyncLoadBalancerFailed", message);
-      return this.#queue.addAfter(key, RETRY_MS);
+      return this.queue.addAfter(key, RETRY_MS);
     }
     this.#promised.set(key, found);
     const ingress = found.map((ip) => ({ ip, ipMode: "VIP" }));
     const wanted = { ...service.status, loadBalancer: { ingress } };
     try {
-      await writeStatus(this.#context.client, SERVICES, { object: service, wanted });
+      await writeStatus(this.context.client, SERVICES, { object: service, wanted });
       this.#recordEvent(service, "EnsuredLoadBalancer", "Ensured load balancer");
     } catch (error) {
       // The service is gone, was replaced, or has another type now. The informer reports each of

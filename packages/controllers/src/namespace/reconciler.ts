@@ -16,7 +16,7 @@ import {
 import { equalTrees } from "@sagong/api/codec";
 import type { Namespace, NamespaceCondition } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { type ContentDeletionResult, contentConditions, discoveryFailure } from "./conditions.js";
 
 /**
@@ -27,34 +27,27 @@ const AGAIN_MS = 1_000;
 /** The finalizer that this controller removes. */
 const FINALIZER = "kubernetes";
 
-export class NamespaceController implements Controller {
+export class NamespaceController extends QueueController {
   readonly name: string = "namespace";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #namespaces;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("namespace-controller");
-    this.#context = context;
+    super(context, "namespace");
     this.#namespaces = context.informer(NAMESPACES);
-    this.#queue = context.workQueue("namespace", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#namespaces.onChange((now) => {
-      if (now?.metadata.deletionTimestamp !== undefined) this.#queue.add(now.metadata.name);
+      if (now?.metadata.deletionTimestamp !== undefined) this.queue.add(now.metadata.name);
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const namespace = this.#namespaces.get(name);
     if (namespace?.metadata.deletionTimestamp === undefined) return;
     if (!namespace.spec?.finalizers?.includes(FINALIZER)) return; // Our finalizer is already removed, others remain.
-    const { client } = this.#context;
+    const { client } = this.context;
     const content: ContentDeletionResult = { left: [], failures: [], unknown: {} };
     await this.#deleteAllOf(name, PODS, content);
     if (content.left.length === 0 && content.failures.length === 0) {
@@ -68,12 +61,12 @@ export class NamespaceController implements Controller {
     const undiscovered = discoveryFailure(content.unknown) ?? [];
     const failures = content.failures.concat(undiscovered);
     if (failures.length > 0) throw new Error(failures.join("; "));
-    if (content.left.length > 0) return this.#queue.addAfter(name, AGAIN_MS);
+    if (content.left.length > 0) return this.queue.addAfter(name, AGAIN_MS);
     await this.#removeFinalizer(name);
   }
 
   async #removeFinalizer(name: string): Promise<void> {
-    const { client } = this.#context;
+    const { client } = this.context;
     try {
       const fresh = await client.get(NAMESPACES, { name });
       const finalizers = (fresh.spec?.finalizers ?? []).filter((one) => one !== FINALIZER);
@@ -96,7 +89,7 @@ export class NamespaceController implements Controller {
     resource: Resource,
     content: ContentDeletionResult,
   ): Promise<void> {
-    const { client } = this.#context;
+    const { client } = this.context;
     try {
       const { items } = await client.list(resource, { namespace });
       for (const item of items) {
@@ -113,7 +106,7 @@ export class NamespaceController implements Controller {
   async #delete(resource: Resource, item: KubeObject): Promise<void> {
     try {
       const { uid } = item.metadata;
-      await this.#context.client.delete(resource, keyOf(item), {
+      await this.context.client.delete(resource, keyOf(item), {
         propagationPolicy: "Background",
         preconditions: { uid },
       });
@@ -126,14 +119,14 @@ export class NamespaceController implements Controller {
     namespace: Stored<Namespace>,
     content: ContentDeletionResult,
   ): Promise<void> {
-    const nowMs = this.#context.clock.wallMs();
+    const nowMs = this.context.clock.wallMs();
     const before = namespace.status?.conditions ?? [];
     const conditions: readonly NamespaceCondition[] = contentConditions(before, content, nowMs);
     if (equalTrees(before, conditions)) return;
     const { name, uid } = namespace.metadata;
     try {
       const patch = { metadata: { uid }, status: { conditions } };
-      await this.#context.client.patch(NAMESPACES, { name }, patch, {
+      await this.context.client.patch(NAMESPACES, { name }, patch, {
         type: "merge",
         subresource: "status",
       });

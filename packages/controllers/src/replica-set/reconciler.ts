@@ -9,15 +9,14 @@ import { isActive } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import {
   BY_CONTROLLER,
-  type Controller,
   type ControllerContext,
   controllerOf,
   type EventRecorder,
   keepObservedGeneration,
+  MANY_WORKERS,
   PodControl,
   type PodOwnerKind,
-  MANY_WORKERS,
-  type WorkQueue,
+  QueueController,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -35,40 +34,33 @@ export interface ReplicatedKind<O extends ReplicatedWorkload> extends PodOwnerKi
   readonly tellsTerminating: boolean;
 }
 
-export class ReplicatedController<O extends ReplicatedWorkload> implements Controller {
+export class ReplicatedController<O extends ReplicatedWorkload> extends QueueController {
   readonly name: string;
-  readonly #context: ControllerContext;
   readonly #kind: ReplicatedKind<O>;
-  readonly #queue: WorkQueue;
   readonly #replicaSets: Informer<O>;
   readonly #pods: PodControl<O>;
 
   constructor(context: ControllerContext, events: EventRecorder, kind: ReplicatedKind<O>) {
+    super(context, kind.queue, MANY_WORKERS);
     this.name = kind.resource.kind.toLowerCase();
-    this.#context = context;
     this.#kind = kind;
     this.#replicaSets = context.informer(kind.resource);
     this.#pods = new PodControl(context, events, kind);
-    this.#queue = context.workQueue(kind.queue, (key) => this.#reconcile(key), MANY_WORKERS);
   }
 
   start(): void {
-    this.#pods.watch((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.queue.add(key));
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const replicaSet = this.#replicaSets.get(key);
     if (!replicaSet) return;
     const pods = await this.#pods.claim(replicaSet);
-    this.#queue.throttle(key, pods.length);
+    this.queue.throttle(key, pods.length);
     const related = (): readonly Pod[] => this.#relatedPods(replicaSet, pods);
     const { resource, tellsTerminating } = this.#kind;
     const terminating = tellsTerminating ? this.#pods.countTerminating(replicaSet) : undefined;
-    const nowMs = this.#context.clock.wallMs();
+    const nowMs = this.context.clock.wallMs();
     const observation = { replicaSet, pods, related, terminating, nowMs };
     const plan = planReplicaSet(observation);
     const waitMs = this.#pods.waitMs(replicaSet);
@@ -76,12 +68,12 @@ export class ReplicatedController<O extends ReplicatedWorkload> implements Contr
     const seen =
       waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, replicaSet.status);
     const wanted = withFailure(observation, seen, failure?.condition);
-    await writeStatus<ReplicatedWorkload>(this.#context.client, resource, {
+    await writeStatus<ReplicatedWorkload>(this.context.client, resource, {
       object: replicaSet,
       wanted,
     });
-    if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
-    if (waitMs > 0) this.#queue.addAfter(key, waitMs);
+    if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
+    if (waitMs > 0) this.queue.addAfter(key, waitMs);
     if (failure) throw failure.error;
   }
 

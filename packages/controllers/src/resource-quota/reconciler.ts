@@ -21,9 +21,8 @@ import { counterOf, quotaAppliesTo, type QuotaCounter } from "@sagong/api/quota"
 import type { ResourceList } from "@sagong/api/types";
 import {
   BY_NAMESPACE,
-  type Controller,
   type ControllerContext,
-  type WorkQueue,
+  QueueController,
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -48,10 +47,8 @@ interface CountedKind {
   readonly counter: QuotaCounter;
 }
 
-export class ResourceQuotaController implements Controller {
+export class ResourceQuotaController extends QueueController {
   readonly name: string = "resourcequota";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #quotas;
   #kinds: readonly CountedKind[] = [];
   /** Informers by resource. Each is started when the first quota counts its resource. */
@@ -59,36 +56,31 @@ export class ResourceQuotaController implements Controller {
 
   constructor(shared: ControllerContext) {
     const context = shared.as("resourcequota-controller");
-    this.#context = context;
+    super(context, "resourcequota_primary");
     this.#quotas = context.informer(RESOURCE_QUOTAS);
-    this.#queue = context.workQueue("resourcequota_primary", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#quotas.onChange((now, before) => {
       // A status change made by the API server needs no recount.
       const isNews = !before || !equalTrees(now?.spec?.hard, now?.status?.hard);
-      if (now && isNews) this.#queue.add(keyText(keyOf(now)));
+      if (now && isNews) this.queue.add(keyText(keyOf(now)));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const quota = this.#quotas.get(key);
     if (!quota) return;
-    const { client, clock } = this.#context;
+    const { client, clock } = this.context;
     const kinds = await this.#kindsIn(quota);
     const counted = await Promise.all(kinds.map((kind) => this.#count(kind, quota)));
     const wanted = planQuota(quota, counted, clock.wallMs());
     try {
       await writeStatus(client, RESOURCE_QUOTAS, { object: quota, wanted, onlyThisVersion: true });
-      this.#queue.addAfter(key, RESYNC_MS);
+      this.queue.addAfter(key, RESYNC_MS);
     } catch (error) {
       if (!isApiError(error, "Conflict")) throw error;
-      this.#queue.addAfter(key, RETRY_MS);
+      this.queue.addAfter(key, RETRY_MS);
     }
   }
 
@@ -98,7 +90,7 @@ export class ResourceQuotaController implements Controller {
       this.#kinds.some(({ counter }) => counter.counts(name));
     if (!names.every(isKnown)) {
       // New resources may have been added since the last call.
-      const resources = await this.#context.client.resources();
+      const resources = await this.context.client.resources();
       this.#kinds = resources.flatMap((resource) => {
         const counter = resource.namespaced ? counterOf(resource) : undefined;
         return counter ? { resource, counter } : [];
@@ -112,11 +104,11 @@ export class ResourceQuotaController implements Controller {
     const { namespace = "", resourceVersion } = quota.metadata;
     const informer = this.#watchKind(kind);
     // The first list never comes if the resource was removed, so the work must not wait for it.
-    if (!informer.hasSynced) this.#queue.addAfter(keyText(keyOf(quota)), RECHECK_MS);
+    if (!informer.hasSynced) this.queue.addAfter(keyText(keyOf(quota)), RECHECK_MS);
     else if (Number(informer.version) >= Number(resourceVersion))
       return { counter, objects: informer.index(BY_NAMESPACE).get(namespace) };
     try {
-      const { items } = await this.#context.client.list(resource, { namespace, resourceVersion });
+      const { items } = await this.context.client.list(resource, { namespace, resourceVersion });
       return { counter, objects: items };
     } catch (error) {
       if (isApiError(error, "NotFound")) this.#kinds = []; // The retry asks for the resources again.
@@ -127,7 +119,7 @@ export class ResourceQuotaController implements Controller {
   #watchKind(kind: CountedKind): Informer<KubeObject> {
     const name = qualifiedResource(kind.resource);
     // The informer is a new one if the resource was removed and added again.
-    const informer = this.#context.informer(kind.resource);
+    const informer = this.context.informer(kind.resource);
     if (this.#informers.get(name) === informer) return informer;
     this.#informers.set(name, informer);
     informer.onChange((now, before) => this.#recount(kind, now, before));
@@ -140,13 +132,13 @@ export class ResourceQuotaController implements Controller {
       const taken = [now, before].map((object) => object && this.#usageOf(quota, counter, object));
       if (equalTrees(taken[0], taken[1])) continue;
       const key = keyText(keyOf(quota));
-      if (before) this.#queue.add(key);
-      else this.#queue.addAfter(key, RECHECK_MS);
+      if (before) this.queue.add(key);
+      else this.queue.addAfter(key, RECHECK_MS);
     }
   }
 
   #usageOf(quota: ResourceQuota, counter: QuotaCounter, object: KubeObject): ResourceList {
     if (!quotaAppliesTo(quota, counter, object)) return {};
-    return counter.usageOf(object, this.#context.clock.wallMs());
+    return counter.usageOf(object, this.context.clock.wallMs());
   }
 }

@@ -1,35 +1,28 @@
 /** Keeps a service account `default` in every namespace. */
 import { isApiError, isNamespaceTerminating, NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
-import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 
-export class ServiceAccountController implements Controller {
+export class ServiceAccountController extends QueueController {
   readonly name: string = "serviceaccount";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #namespaces;
   readonly #accounts;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("service-account-controller");
-    this.#context = context;
+    super(context, "serviceaccount");
     this.#namespaces = context.informer(NAMESPACES);
     this.#accounts = context.informer(SERVICE_ACCOUNTS);
-    this.#queue = context.workQueue("serviceaccount", (key) => this.#reconcile(key));
   }
 
   start(): void {
-    this.#namespaces.onChange((now) => now && this.#queue.add(now.metadata.name));
+    this.#namespaces.onChange((now) => now && this.queue.add(now.metadata.name));
     this.#accounts.onChange((now, before) => {
       if (!now && before?.metadata.name === "default")
-        this.#queue.add(before.metadata.namespace ?? "");
+        this.queue.add(before.metadata.namespace ?? "");
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(namespace: string): Promise<void> {
+  protected async reconcile(namespace: string): Promise<void> {
     const there = this.#namespaces.get(namespace);
     if (
       !there ||
@@ -38,7 +31,7 @@ export class ServiceAccountController implements Controller {
     )
       return;
     try {
-      await this.#context.client.create(SERVICE_ACCOUNTS, {
+      await this.context.client.create(SERVICE_ACCOUNTS, {
         metadata: { name: "default", namespace },
       });
     } catch (error) {

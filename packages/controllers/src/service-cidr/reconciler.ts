@@ -5,53 +5,41 @@
 import { isApiError, keyOf, SERVICES, type Stored } from "@sagong/api";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
 import { DEFAULT_SERVICE_CIDR, SERVICE_CIDRS } from "@sagong/api/kinds";
-import {
-  type Controller,
-  type ControllerContext,
-  type WorkQueue,
-  writeStatus,
-} from "@sagong/client/controller";
+import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
 import { planServiceCidr, type ReadyCondition, type ServiceCidrStep } from "./plan.js";
 
-export class ServiceCidrController implements Controller {
+export class ServiceCidrController extends QueueController {
   readonly name: string = "service-cidr-controller";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #cidrs;
   readonly #services;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("service-cidrs-controller");
-    this.#context = context;
+    super(context, "service_cidr");
     this.#cidrs = context.informer(SERVICE_CIDRS);
     this.#services = context.informer(SERVICES);
-    this.#queue = context.workQueue("service_cidr", (name) => this.#reconcile(name));
   }
 
   start(): void {
     this.#cidrs.onChange((now) => {
-      if (now) this.#queue.add(now.metadata.name);
+      if (now) this.queue.add(now.metadata.name);
       this.#enqueueTerminating();
     });
     this.#services.onChange(() => this.#enqueueTerminating());
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
   #enqueueTerminating(): void {
     for (const { metadata } of this.#cidrs.list())
-      if (metadata.deletionTimestamp !== undefined) this.#queue.add(metadata.name);
+      if (metadata.deletionTimestamp !== undefined) this.queue.add(metadata.name);
   }
 
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const cidr = this.#cidrs.get(name);
     if (!cidr || name === DEFAULT_SERVICE_CIDR) return;
     const step = planServiceCidr(cidr, {
       all: this.#cidrs.list(),
       services: this.#services.list(),
-      nowMs: this.#context.clock.wallMs(),
+      nowMs: this.context.clock.wallMs(),
     });
     try {
       await this.#perform(cidr, step);
@@ -66,13 +54,13 @@ export class ServiceCidrController implements Controller {
       case "setFinalizers": {
         const { resourceVersion } = cidr.metadata;
         const patch = { metadata: { resourceVersion, finalizers: step.finalizers } };
-        await this.#context.client.patch(SERVICE_CIDRS, keyOf(cidr), patch, { type: "merge" });
+        await this.context.client.patch(SERVICE_CIDRS, keyOf(cidr), patch, { type: "merge" });
         return;
       }
       case "setReady":
         return this.#setReady(cidr, step.condition);
       case "wait":
-        return this.#queue.addAfter(cidr.metadata.name, step.waitMs);
+        return this.queue.addAfter(cidr.metadata.name, step.waitMs);
       case "done":
         return;
     }
@@ -83,10 +71,10 @@ export class ServiceCidrController implements Controller {
     const old = before.find(({ type }) => type === "Ready");
     if (old?.status === condition.status && old.message === condition.message) return;
     const lastTransitionTime =
-      old?.status === condition.status ? old.lastTransitionTime : this.#context.nowText();
+      old?.status === condition.status ? old.lastTransitionTime : this.context.nowText();
     const ready = { type: "Ready", ...condition, lastTransitionTime };
     const conditions = [...before.filter((one) => one !== old), ready];
-    await writeStatus(this.#context.client, SERVICE_CIDRS, {
+    await writeStatus(this.context.client, SERVICE_CIDRS, {
       object,
       wanted: { conditions },
       onlyThisVersion: true,

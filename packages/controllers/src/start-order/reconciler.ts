@@ -25,17 +25,14 @@ import {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import {
-  type Controller,
   type ControllerContext,
   patchIfUnchanged,
-  type WorkQueue,
+  QueueController,
 } from "@sagong/client/controller";
 import { hasJobFailed, isFulfilled } from "./plan.js";
 
-export class StartOrderController implements Controller {
+export class StartOrderController extends QueueController {
   readonly name: string = "start-order";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #pods;
   readonly #deployments;
   readonly #statefulSets;
@@ -46,13 +43,12 @@ export class StartOrderController implements Controller {
 
   constructor(shared: ControllerContext) {
     const context = shared.as("start-order-controller");
-    this.#context = context;
+    super(context, "start_order");
     this.#pods = context.informer(PODS);
     this.#deployments = context.informer(DEPLOYMENTS);
     this.#statefulSets = context.informer(STATEFUL_SETS);
     this.#daemonSets = context.informer(DAEMON_SETS);
     this.#jobs = context.informer(JOBS);
-    this.#queue = context.workQueue("start_order", (key) => this.#reconcile(key));
   }
 
   start(): void {
@@ -66,10 +62,6 @@ export class StartOrderController implements Controller {
     this.#statefulSets.onChange(changed);
     this.#daemonSets.onChange(changed);
     this.#jobs.onChange(changed);
-  }
-
-  close(): Promise<void> {
-    return this.#queue.close();
   }
 
   #onPodChange(now: Pod | undefined, before: Pod | undefined): void {
@@ -86,10 +78,10 @@ export class StartOrderController implements Controller {
 
   /** Checks all waiting pods of a namespace. */
   #checkWaitingPods(namespace: string = ""): void {
-    for (const key of this.#waiting.get(namespace) ?? []) this.#queue.add(key);
+    for (const key of this.#waiting.get(namespace) ?? []) this.queue.add(key);
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     if (!pod || !isWaitingForWorkloads(pod)) return;
     const { namespace = "", annotations = {} } = pod.metadata;
@@ -104,7 +96,7 @@ export class StartOrderController implements Controller {
     const schedulingGates = (pod.spec?.schedulingGates ?? []).filter(
       ({ name }) => name !== WAIT_FOR,
     );
-    await ifFound(patchIfUnchanged(this.#context.client, PODS, pod, { spec: { schedulingGates } }));
+    await ifFound(patchIfUnchanged(this.context.client, PODS, pod, { spec: { schedulingGates } }));
   }
 
   /** Whether the pod need not wait for the workload any more. `peers` are the pods of its namespace. */

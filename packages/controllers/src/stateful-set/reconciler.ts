@@ -5,14 +5,13 @@
 import { STATEFUL_SETS, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import {
-  type Controller,
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
   keepObservedGeneration,
   PodControl,
+  QueueController,
   RevisionHistory,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import { ClaimControl } from "./claim-control.js";
@@ -23,10 +22,8 @@ import { ReplacementDelay } from "./successor-delay.js";
 /** Time until the next check whether a terminating claim is gone. */
 const CLAIM_RETRY_MS = 1_000;
 
-export class StatefulSetController implements Controller {
+export class StatefulSetController extends QueueController {
   readonly name: string = "statefulset";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #sets;
   readonly #pods: PodControl<StatefulSet>;
   readonly #claims: ClaimControl;
@@ -35,7 +32,7 @@ export class StatefulSetController implements Controller {
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("statefulset-controller");
-    this.#context = context;
+    super(context, "statefulset");
     this.#sets = context.informer(STATEFUL_SETS);
     this.#pods = new PodControl(context, events, {
       resource: STATEFUL_SETS,
@@ -49,18 +46,13 @@ export class StatefulSetController implements Controller {
       resource: STATEFUL_SETS,
       hashLabel: "controller.kubernetes.io/hash",
     });
-    this.#queue = context.workQueue("statefulset", (key) => this.#reconcile(key));
   }
 
   start(): void {
-    this.#pods.watch((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.queue.add(key));
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const set = this.#sets.get(key);
     // New objects would delay the deletion of the set.
     if (!set || isBeingDeleted(set)) return this.#successors.forget(key);
@@ -70,23 +62,23 @@ export class StatefulSetController implements Controller {
     const { currentRevision } = set.status ?? {};
     const current = all.find(({ metadata }) => metadata.name === currentRevision) ?? update;
     const pods = await this.#pods.claim(set);
-    this.#queue.throttle(key, pods.length);
-    const nowMs = this.#context.clock.wallMs();
+    this.queue.throttle(key, pods.length);
+    const nowMs = this.context.clock.wallMs();
     const plan = planStatefulSet({ set, pods, current, update, nowMs });
     const waitMs = this.#pods.waitMs(set);
     const wanted = waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, set.status);
-    await writeStatus(this.#context.client, STATEFUL_SETS, { object: set, wanted });
-    if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
-    if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
+    await writeStatus(this.context.client, STATEFUL_SETS, { object: set, wanted });
+    if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
+    if (waitMs > 0) return this.queue.addAfter(key, waitMs);
     await this.#claims.setClaimOwners(set, pods);
     const successorMs = this.#successors.waitMs(key, {
       present: pods.flatMap((pod) => ordinalOf(set, pod) ?? []),
       wanted: plan.create.map(({ ordinal }) => ordinal),
-      nowMs: this.#context.clock.monotonicMs(),
+      nowMs: this.context.clock.monotonicMs(),
     });
-    if (successorMs > 0) this.#queue.addAfter(key, successorMs);
+    if (successorMs > 0) this.queue.addAfter(key, successorMs);
     const change = successorMs > 0 ? { ...plan, create: [] } : plan;
-    if (!(await this.#applyPodChanges(set, change))) this.#queue.addAfter(key, CLAIM_RETRY_MS);
+    if (!(await this.#applyPodChanges(set, change))) this.queue.addAfter(key, CLAIM_RETRY_MS);
     const live = [current.metadata.name, ...pods.map(revisionOf)].filter(
       (name) => name !== undefined,
     );

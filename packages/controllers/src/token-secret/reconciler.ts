@@ -12,7 +12,7 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import {
   ACCOUNT_NAME,
@@ -25,47 +25,44 @@ import { planTokenSecret, type TokenSecretDependencies } from "./plan.js";
 /** Secrets, indexed by the `namespace/name` of their service account. */
 const BY_ACCOUNT: IndexDefinition<Secret> = { keysOf: (secret) => [keyText(accountOf(secret))] };
 
-export class TokenSecretController implements Controller {
+export class TokenSecretController extends QueueController {
   readonly name: string = "serviceaccount-token";
-  readonly #context: ControllerContext;
   readonly #parts: TokenSecretDependencies;
-  readonly #queue: WorkQueue;
   readonly #secrets;
   readonly #accounts;
   #stopRenewal: () => Promise<void> = () => Promise.resolve();
 
   constructor(context: ControllerContext, parts: TokenSecretDependencies) {
-    this.#context = context;
+    super(context);
     this.#parts = parts;
     this.#secrets = context.informer(SECRETS, { fieldSelector: `type=${TOKEN_SECRET_TYPE}` });
     this.#accounts = context.informer(SERVICE_ACCOUNTS);
-    this.#queue = new WorkQueue((key) => this.#reconcile(key), context);
   }
 
   start(): void {
     const ofAccount = this.#secrets.index(BY_ACCOUNT);
-    this.#secrets.onChange((now) => now && this.#queue.add(keyText(keyOf(now))));
+    this.#secrets.onChange((now) => now && this.queue.add(keyText(keyOf(now))));
     this.#accounts.onChange((now, before) => {
       if (now || !before) return;
       for (const secret of ofAccount.get(keyText(keyOf(before))))
-        this.#queue.add(keyText(keyOf(secret)));
+        this.queue.add(keyText(keyOf(secret)));
     });
     // A renewed CA changes every secret.
     this.#stopRenewal = renewCertificates(() => {
-      for (const secret of this.#secrets.list()) this.#queue.add(keyText(keyOf(secret)));
+      for (const secret of this.#secrets.list()) this.queue.add(keyText(keyOf(secret)));
       return Promise.resolve();
-    }, this.#context);
+    }, this.context);
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await this.#stopRenewal();
-    await this.#queue.close();
+    await this.queue.close();
   }
 
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const secret = this.#secrets.get(key);
     if (!secret) return;
-    const { client } = this.#context;
+    const { client } = this.context;
     const account = await this.#accountOf(secret);
     try {
       if (!account) {
@@ -90,7 +87,7 @@ export class TokenSecretController implements Controller {
     const isOurs = (one?: ServiceAccount): boolean => !uid || one?.metadata.uid === uid;
     const known = this.#accounts.get(keyText(key));
     if (known && isOurs(known)) return known;
-    const found = await ifFound(this.#context.client.get(SERVICE_ACCOUNTS, key));
+    const found = await ifFound(this.context.client.get(SERVICE_ACCOUNTS, key));
     return isOurs(found) ? found : undefined;
   }
 }

@@ -1,36 +1,29 @@
 /** Deletes finished jobs and their pods after the job's ttlSecondsAfterFinished. */
 import { isApiError, JOBS, keyOf, keyText } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { finishedConditionOf } from "../job/conditions.js";
 
-export class TtlAfterFinishedController implements Controller {
+export class TtlAfterFinishedController extends QueueController {
   readonly name: string = "ttl-after-finished";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #jobs;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("ttl-after-finished-controller");
-    this.#context = context;
+    super(context, "ttl_jobs_to_delete");
     this.#jobs = context.informer(JOBS);
-    this.#queue = context.workQueue("ttl_jobs_to_delete", (key) => this.#reconcile(key));
   }
 
   start(): void {
     this.#jobs.onChange((job) => {
-      if (job && expiryMs(job) !== undefined) this.#queue.add(keyText(keyOf(job)));
+      if (job && expiryMs(job) !== undefined) this.queue.add(keyText(keyOf(job)));
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(key: string): Promise<void> {
+  protected async reconcile(key: string): Promise<void> {
     const job = this.#jobs.get(key);
     if (!job || !this.#isDue(key, job)) return;
-    const { client } = this.#context;
+    const { client } = this.context;
     try {
       // The TTL may have been extended, and the informer may not show this yet.
       const fresh = await client.get(JOBS, keyOf(job));
@@ -49,8 +42,8 @@ export class TtlAfterFinishedController implements Controller {
   #isDue(key: string, job: Job): boolean {
     const atMs = expiryMs(job);
     if (atMs === undefined) return false;
-    const waitMs = atMs - this.#context.clock.wallMs();
-    if (waitMs > 0) this.#queue.addAfter(key, waitMs);
+    const waitMs = atMs - this.context.clock.wallMs();
+    if (waitMs > 0) this.queue.addAfter(key, waitMs);
     return waitMs <= 0;
   }
 }

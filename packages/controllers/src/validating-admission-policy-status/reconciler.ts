@@ -1,30 +1,23 @@
 /** Writes type errors in the expressions of ValidatingAdmissionPolicies to their status. */
 import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds";
-import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { findPolicyKinds } from "./find-kinds.js";
 
-export class PolicyStatusController implements Controller {
+export class PolicyStatusController extends QueueController {
   readonly name: string = "validatingadmissionpolicy-status";
-  readonly #context: ControllerContext;
-  readonly #queue: WorkQueue;
   readonly #policies;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("validatingadmissionpolicy-status-controller");
-    this.#context = context;
+    super(context);
     this.#policies = context.informer(VALIDATING_ADMISSION_POLICY);
-    this.#queue = new WorkQueue((name) => this.#reconcile(name), context);
   }
 
   start(): void {
-    this.#policies.onChange((now) => now && this.#queue.add(now.metadata.name));
+    this.#policies.onChange((now) => now && this.queue.add(now.metadata.name));
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #reconcile(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const policy = this.#policies.get(name);
     const { generation, uid } = policy?.metadata ?? {};
     if (!policy || policy.status?.observedGeneration === generation) return;
@@ -34,11 +27,11 @@ export class PolicyStatusController implements Controller {
       import("@sagong/api/load-schema"),
     ]);
     const schema = loadSchema();
-    const kinds = await findPolicyKinds(policy, { schema, client: this.#context.client });
+    const kinds = await findPolicyKinds(policy, { schema, client: this.context.client });
     const found = typeWarnings(policy, kinds, schema);
     const typeChecking = found.length === 0 ? {} : { expressionWarnings: found };
     const patch = { metadata: { uid }, status: { observedGeneration: generation, typeChecking } };
     const options = { type: "merge", subresource: "status" } as const;
-    await this.#context.client.patch(VALIDATING_ADMISSION_POLICY, { name }, patch, options);
+    await this.context.client.patch(VALIDATING_ADMISSION_POLICY, { name }, patch, options);
   }
 }

@@ -16,13 +16,12 @@ import {
 } from "@sagong/api/kinds";
 import { ipFamilyOf } from "@sagong/api/meta";
 import {
-  type Controller,
   type ControllerContext,
   createIfMissing,
   EventRecorder,
   type PublishedService,
+  QueueController,
   referenceTo,
-  type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
 import type { IngressAnnotations } from "./ingress-annotations.js";
@@ -41,14 +40,12 @@ export function publicAddresses({ service }: PublishedService): readonly string[
   return addresses.length > 0 ? addresses : ["127.0.0.1"];
 }
 
-export class IngressStatus implements Controller {
+export class IngressStatus extends QueueController {
   readonly name: string = "ingress-status";
-  readonly #context: ControllerContext;
   readonly #service: PublishedService;
   readonly #annotations: IngressAnnotations;
   readonly #ingresses;
   readonly #classes;
-  readonly #queue: WorkQueue;
   readonly #events: EventRecorder;
   /** The latest warnings, keyed by the ingress's key. */
   readonly #warned = new Map<string, string>();
@@ -62,43 +59,42 @@ export class IngressStatus implements Controller {
     service: PublishedService,
     annotations: IngressAnnotations,
   ) {
+    super(context, "ingress_status");
     this.#annotations = annotations;
-    this.#context = context;
     this.#service = service;
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
     this.#events = new EventRecorder({ component: "sagong-ingress" }, context);
-    this.#queue = context.workQueue("ingress_status", (key) => this.#reconcile(key));
   }
 
   start(): void {
-    this.#queue.add(CLASS_KEY);
+    this.queue.add(CLASS_KEY);
     const all = (): void => {
-      for (const ingress of this.#ingresses.list()) this.#queue.add(keyText(keyOf(ingress)));
+      for (const ingress of this.#ingresses.list()) this.queue.add(keyText(keyOf(ingress)));
     };
     this.#ingresses.onChange((now, _before, latest) => {
       const key = keyText(keyOf(latest));
-      if (now) this.#queue.add(key);
+      if (now) this.queue.add(key);
       else this.#warned.delete(key);
       if (!now) this.#served.delete(key);
       if (now && isCanary(now)) this.#canaries.add(key);
       else this.#canaries.delete(key);
-      for (const canary of this.#canaries) this.#queue.add(canary);
+      for (const canary of this.#canaries) this.queue.add(canary);
     });
     this.#annotations.onChange(all);
     this.#classes.onChange(all);
-    this.#context.informer(SERVICES).onChange((now, before) => {
+    this.context.informer(SERVICES).onChange((now, before) => {
       if ((now ?? before)?.metadata.uid === this.#service.service?.metadata.uid) all();
     });
   }
 
-  async close(): Promise<void> {
-    await this.#queue.close();
+  override async close(): Promise<void> {
+    await this.queue.close();
     await this.#events.close();
   }
 
-  async #reconcile(key: string): Promise<void> {
-    const { client } = this.#context;
+  protected async reconcile(key: string): Promise<void> {
+    const { client } = this.context;
     if (key === CLASS_KEY) return this.#ensureIngressClass();
     const object = this.#ingresses.get(key);
     if (!object) return;
@@ -155,7 +151,7 @@ export class IngressStatus implements Controller {
   async #ensureIngressClass(): Promise<void> {
     const classes = this.#classes.list();
     const isDefault = defaultIngressClassOf(classes) === undefined;
-    await createIfMissing(this.#context.client, INGRESS_CLASSES, {
+    await createIfMissing(this.context.client, INGRESS_CLASSES, {
       metadata: {
         name: CLASS_NAME,
         ...(isDefault ? { annotations: { [DEFAULT_CLASS_ANNOTATION]: "true" } } : {}),
