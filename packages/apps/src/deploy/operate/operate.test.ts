@@ -176,7 +176,7 @@ it("runReleased() takes no traffic or backups, and removes its pod after Ctrl-C"
   ).rejects.toThrow("Ctrl-C");
   const pod = create.mock.calls[0]?.[1];
   expect(pod?.metadata.labels).not.toHaveProperty("app");
-  expect(pod?.metadata.annotations?.[NAMES]).toBe("default=db-run");
+  expect(pod?.metadata.annotations?.[NAMES]).toMatch(/_default=db-run$/);
   for (const text of [BACKUP, NAMES_SERVICE, '"main"'])
     expect(JSON.stringify(pod)).not.toContain(text);
   expect(await pods(ONE_OFF_LABEL)).toEqual([]);
@@ -234,8 +234,8 @@ describe("--environment", () => {
       1,
       io,
     );
-    expect(JSON.stringify(manifests)).toContain("test-key");
-    expect(JSON.stringify(manifests)).not.toContain("live-key");
+    expect(JSON.stringify(manifests)).toContain(btoa("test-key"));
+    expect(JSON.stringify(manifests)).not.toContain(btoa("live-key"));
   });
 
   it("names the secrets that it shares with production", async () => {

@@ -1,8 +1,8 @@
 /** Decides what `restart`, `stop`, `start` and `scale` do with released services. Pure. */
 import { CommandError } from "@sagong/client/session";
 import { chooseApps } from "../../dev/verbs/project-pods.js";
-import { isScheduled, runsOnce, withDependencies } from "../../dev/verbs/service-order.js";
-import { type ReleasedService, replicasOf, writesToVolume } from "./released-services.js";
+import { isScheduled, withDependencies } from "../../dev/verbs/service-order.js";
+import { isJob, ownsVolume, type ReleasedService } from "./released-services.js";
 
 export type ControlRequest =
   /** No services means all. */
@@ -54,15 +54,12 @@ function planScale(app: ReleasedService, replicas: number): ControlStep {
   refuseJob(app);
   if (!SCALABLE.includes(app.resource.resource))
     throw new CommandError(`${app.service} runs on every server: expected a service with replicas`);
-  // With several replicas in its file, a service is meant to share its volume.
-  if (replicas > 1 && replicasOf(app.object) <= 1 && writesToVolume(app))
+  if (replicas > 1 && ownsVolume(app))
     throw new CommandError(
       `${app.service} writes to a volume, so ${replicas} copies could damage its data: expected 0 or 1`,
     );
   return { app, action: "scale", replicas };
 }
-
-const isJob = (app: ReleasedService): boolean => runsOnce(app) || isScheduled(app);
 
 function refuseJob(app: ReleasedService): void {
   if (isJob(app))

@@ -6,7 +6,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import type { RunningProject } from "../../dev/verbs/project-pods.js";
-import { isScheduled } from "../../dev/verbs/service-order.js";
+import { isScheduled, runsOnce } from "../../dev/verbs/service-order.js";
 import { objectId, objectName, podTemplateOf } from "../../project/object-kinds.js";
 import { targetOf } from "../../project/plan-project.js";
 import { type App, appOf } from "../../project/project-apps.js";
@@ -56,8 +56,12 @@ export function replicasOf(object: KubeObject): number {
   return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
 }
 
-/** Whether the pods can write to a volume or a folder that outlasts them. */
-export function writesToVolume({ object }: App): boolean {
+export const isJob = (app: App): boolean => runsOnce(app) || isScheduled(app);
+
+/** Whether the only copy of a service writes to a volume or a folder that outlasts it. */
+export function ownsVolume(app: App): boolean {
+  const { object } = app;
+  if (isJob(app) || replicasOf(object) > 1) return false;
   const { containers = [], volumes = [] } = podTemplateOf(object)?.spec ?? {};
   const lasting = volumes.filter((one) => one.persistentVolumeClaim ?? one.hostPath ?? one.nfs);
   return containers

@@ -15,7 +15,7 @@ import { chooseApps, listPods } from "../../dev/verbs/project-pods.js";
 import { type OneOffRun, runOneOff } from "../../dev/verbs/run-one-off.js";
 import { podTemplateOf } from "../../project/object-kinds.js";
 import { ONE_OFF_LABEL } from "../../project/project-apps.js";
-import { readReleasedProject, type ReleasedProject } from "./released-services.js";
+import { ownsVolume, readReleasedProject, type ReleasedProject } from "./released-services.js";
 
 /** Annotations that would give the pod the traffic, the backups or the priority of its service. */
 const LEFT_OUT: readonly string[] = [
@@ -37,8 +37,7 @@ export async function runReleased(session: Session, run: OneOffRun): Promise<num
   const [app] = chooseApps(project.apps, [service]);
   if (!app?.isCompose)
     throw new CommandError(`${service} is not a service of a Compose file: use sagong deploy exec`);
-  // A service is a StatefulSet if a second copy must never run.
-  if (app.object.kind === "StatefulSet" && !app.isStopped && command.length === 0 && !entrypoint)
+  if (ownsVolume(app) && !app.isStopped && command.length === 0 && !entrypoint)
     throw new CommandError(
       `${service} writes to a volume, so a second copy could damage its data: expected a command`,
     );

@@ -7,6 +7,7 @@ import {
   OFFER_NETWORK,
   parseNames,
   RESTART_POLICY,
+  SERVICE_REVISION,
 } from "@sagong/api/extensions";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.js";
@@ -53,6 +54,8 @@ export function oneOffPod({ metadata = {}, spec }: PodTemplateSpec, oneOff: OneO
       namespace: oneOff.namespace,
       labels: { ...labels, [ONE_OFF_LABEL]: oneOff.label },
       annotations: {
+        // Marks the pod of a Compose service, which gets no API token.
+        [SERVICE_REVISION]: "run",
         ...Object.fromEntries(kept),
         ...(names === "" ? {} : { [NAMES]: names }),
         [SERVICE]: oneOff.service,

@@ -5,11 +5,11 @@ import {
   type ServiceState,
   WAIT_FOR,
 } from "@sagong/api/extensions";
-import { templateOf } from "../../project/pod-template.js";
+import { podTemplateOf } from "../../project/object-kinds.js";
 import type { App } from "../../project/project-apps.js";
 
 export function dependenciesOf({ object }: App): readonly AwaitedWorkload[] {
-  return parseWaitFor(templateOf(object)?.metadata?.annotations?.[WAIT_FOR] ?? "");
+  return parseWaitFor(podTemplateOf(object)?.metadata?.annotations?.[WAIT_FOR] ?? "");
 }
 
 export function dependsOn(app: App, other: App): boolean {

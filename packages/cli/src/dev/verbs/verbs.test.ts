@@ -140,7 +140,11 @@ describe("oneOffPod()", () => {
   it("creates a pod that is not part of the service and never restarts", () => {
     const { metadata, spec } = oneOffPod(template, plain);
     expect(metadata.labels).toEqual({ tier: "back", "sagong.dev/run-by": "l" });
-    expect(metadata.annotations).toEqual({ [NAMES]: "front=api-run", "sagong.dev/service": "api" });
+    expect(metadata.annotations).toEqual({
+      [NAMES]: "front=api-run",
+      "sagong.dev/service": "api",
+      "sagong.dev/revision": "run",
+    });
     expect(spec?.restartPolicy).toBe("Never");
     expect(spec?.containers[0]).not.toHaveProperty("ports");
   });
