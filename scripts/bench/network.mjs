@@ -16,7 +16,7 @@ const HELP = `npm run bench -- network [flags]
 
   Needs Linux and root. Also measures haproxy and nginx if they are installed.
 
-  --only PART…     speed, scale; comma-separated (default: both)
+  --only PART…     speed, scale, tunnels (needs WireGuard); comma-separated (default: speed,scale)
   --requests N     number of requests for each measured way (default 50000)
   --services N     number of services of a proxy (default 10000)
   --endpoints N    number of endpoints per service, at most 16 (default 10)
@@ -68,6 +68,7 @@ const { MODES, NetworkBench } = await import("./network/network-bench.mjs");
 const { measureChurn: churn } = await import("./network/churn.mjs");
 const { createServices: fill, measureScale } = await import("./network/scale.mjs");
 const { measureSpeed } = await import("./network/speed.mjs");
+const { measureTunnels } = await import("./network/tunnels.mjs");
 
 const chosen = new Set(flags.only.split(","));
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-network-`);
@@ -80,8 +81,10 @@ try {
   if (flags.churn) {
     for (const mode of MODES) await showChurn(mode);
   } else {
-    if (chosen.has("speed")) {
-      for (const row of await measureSpeed(bench, { folder, requests: flags.requests })) {
+    const load = { folder, requests: flags.requests };
+    const parts = { speed: () => measureSpeed(bench, load), tunnels: () => measureTunnels(load) };
+    for (const [part, measure] of Object.entries(parts)) {
+      for (const row of chosen.has(part) ? await measure() : []) {
         const { name, perSecond, p50Ms, p99Ms, cpuMicros, ofHaproxy = Number.NaN } = row;
         const latency = `p50 ${ms(p50Ms)}, p99 ${ms(p99Ms)}`;
         const cpu =

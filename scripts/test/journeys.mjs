@@ -22,6 +22,7 @@ export const JOURNEYS = [
   "test/console/pods.test.ts",
   "test/console/store.test.ts",
   "test/network/pod-network.test.ts",
+  "test/network/tunnels.test.ts",
   "test/console/time.test.ts",
   "test/kubernetes/single.test.ts",
   "test/kubernetes/helm-workloads.test.ts",

@@ -163,6 +163,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     await retryUntil("both nodes are ready", WAIT_MS, () =>
       kubectlOrThrow("wait", "--for=condition=Ready", "node/a", "node/b", "--timeout=30s"),
     );
+    // These tests begin with plain routes. tunnels.test.ts has the default of new nodes.
+    await kubectlOrThrow("annotate", "node", "a", "sagong.dev/tunnel-");
     await run("web-a", "a");
     await run("other-a", "a");
     await run("web-b", "b");

@@ -34,7 +34,8 @@ export type Tool =
   | "wirefilter"
   | "zsh"
   | `helm${"" | "-3"}`
-  | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`;
+  | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`
+  | "wg";
 
 /** JavaScript clients of Kubernetes and etcd, with their modules below `.tools/`. */
 const MODULES = {

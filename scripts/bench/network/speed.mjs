@@ -153,7 +153,7 @@ function isInstalled(program) {
 }
 
 /** @param {string} url @returns {Promise<boolean>} */
-function isUrlAnswering(url) {
+export function isUrlAnswering(url) {
   return new Promise((resolve) => {
     const request = get(url, { agent: false }, (response) => {
       response.resume();
@@ -164,7 +164,7 @@ function isUrlAnswering(url) {
 }
 
 /** @param {string} url @param {{ folder: string, requests: number }} options */
-async function runLoad(url, { folder, requests }) {
+export async function runLoad(url, { folder, requests }) {
   const times = `${folder}/times`;
   // h2load appends to the file.
   rmSync(times, { force: true });

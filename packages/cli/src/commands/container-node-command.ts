@@ -8,6 +8,7 @@ import { realClock } from "@sagong/base/real";
 import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
+import { findNftablesProblem } from "@sagong/network/proxy";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import {
   type ClusterAccess,
@@ -49,6 +50,11 @@ async function run([members = "", ...args]: readonly string[], io: Io): Promise<
   const close = await openRelays(clusterPorts(layout), isOfUser);
   try {
     const own = [`--data-dir=${dataDir}`, `--members=${members}`, "--network=pods"];
+    const problem = await findNftablesProblem();
+    if (problem !== undefined) {
+      io.err(`Services use the userspace proxy, because the kernel refuses nftables: ${problem}\n`);
+      own.push("--proxy-mode=userspace");
+    }
     // The summary has paths and ports that are wrong outside the container.
     return await startCommand([...own, ...args], { ...io, out: () => {} });
   } finally {

@@ -1,5 +1,5 @@
 /** The service proxy. */
-export { removeTables } from "./nftables/nftables-proxy.js";
+export { findNftablesProblem, removeTables } from "./nftables/nftables-proxy.js";
 export { PROXY_MODES, type ProxyMode } from "./open-service-proxy.js";
 export { readSockets } from "./sockets/read-sockets.js";
 export { findAcceptingSockets, type ListeningSocket } from "./sockets/socket-table.js";

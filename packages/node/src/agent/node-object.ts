@@ -1,4 +1,5 @@
 /** Builds the Node object that this agent registers and updates. Pure. */
+import { NODE_TUNNEL } from "@sagong/api/extensions";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { isExtendedResource } from "@sagong/api/types";
@@ -47,6 +48,8 @@ export function nodeObject(facts: NodeFacts): Node {
         "kubernetes.io/os": system.operatingSystem,
         ...facts.labels,
       },
+      // Only new Nodes ask for the tunnel. Firewalls between existing ones may block its port.
+      ...(facts.podCidr === undefined ? { annotations: { [NODE_TUNNEL]: "always" } } : {}),
     },
     ...(facts.podCidr === undefined
       ? {}

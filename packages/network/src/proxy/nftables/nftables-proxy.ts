@@ -36,6 +36,14 @@ export interface NftablesProxyOptions {
 
 const FAMILIES: readonly IpFamily[] = ["IPv4", "IPv6"];
 
+/** Resolves with the reason if the kernel refuses the proxy's rules, for example without `numgen`. */
+export function findNftablesProblem(): Promise<string | undefined> {
+  const table = tableText({ name: "sagong-trial", family: "IPv4", nodePortAddresses: "all" });
+  // A map of that type is accepted without the expression's module. Only a rule needs it.
+  const text = `${table}add rule ip sagong-trial find numgen random mod 2 == 0 return\n`;
+  return new Nftables({ command: ["nft", "--check"] }).run(text).then(() => undefined, errorText);
+}
+
 export class NftablesProxy implements ServiceProxy {
   readonly name = "nftables";
   readonly #options: NftablesProxyOptions;

@@ -3,9 +3,13 @@
  * file, so that the next agent can remove unused ones without touching other programs' routes.
  */
 import { createHash } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { VXLAN_PORT } from "@sagong/api/extensions";
 import { runTool } from "@sagong/network/nftables";
 import { readRecordFile, writeRecordFile } from "../record-file.js";
+import { listLinks } from "./machine-links.js";
 import type { PodRoute, Reachability } from "./plan-routes.js";
+import { TUNNEL_MARK } from "./tunnel-rules.js";
 
 /**
  * Tunnel device, shared by all agents of a machine: the kernel allows only one tunnel with a given
@@ -13,8 +17,8 @@ import type { PodRoute, Reachability } from "./plan-routes.js";
  */
 const TUNNEL = "sagong-vxlan";
 const TUNNEL_ID = 1;
-/** Default port of Linux and flannel. */
-const TUNNEL_PORT = 8472;
+/** Routing table for marked packets to the addresses of other nodes (tunnel-rules.ts). */
+const HOST_TABLE = 51_871;
 /** Bytes that a tunnel adds to each packet: VXLAN, UDP and IP headers. */
 const OVERHEAD = { IPv4: 50, IPv6: 70 } as const;
 
@@ -47,54 +51,88 @@ interface KernelRoute {
 
 export class MachineRoutes {
   readonly #recordPath: string;
+  readonly #wireguard: string;
 
-  /** `recordPath` is a file in the agent's data folder. */
-  constructor(recordPath: string) {
+  /** `recordPath` is a file in the agent's data folder. `wireguard` is the name of its device. */
+  constructor(recordPath: string, wireguard: string) {
     this.#recordPath = recordPath;
+    this.#wireguard = wireguard;
   }
 
   /** Replaces all routes. `own` is this node's address, from which tunnels start. */
   async set(wanted: readonly PodRoute[], own: string): Promise<void> {
     const before = readRecordFile<readonly PodRoute[]>(this.#recordPath) ?? [];
-    const key = ({ cidr, node, isTunnelled }: PodRoute): string => `${cidr} ${node} ${isTunnelled}`;
-    const keys = new Set(wanted.map(key));
-    const stale = before.filter((route) => !keys.has(key(route)));
-    if (wanted.length + stale.length === 0) return;
+    const keys = new Set(wanted.map((route) => JSON.stringify(route)));
+    const stale = before.filter((route) => !keys.has(JSON.stringify(route)));
+    const all = [...stale, ...wanted];
     // Recorded before they are set, so that the next agent knows every route even if this one dies
-    // in between.
-    writeRecordFile(this.#recordPath, [...stale, ...wanted]);
-    const stays = new Set(wanted.map(({ cidr }) => cidr));
-    await runCommands(stale.flatMap((route) => commandsToRemove(route, stays)));
+    // in between. Known routes can be set again on a full disk.
+    if (all.length > before.length) writeRecordFile(this.#recordPath, all);
+    const entries = wanted.flatMap((route) => entriesOf(route, this.#deviceOf(route)));
+    const stays = new Set(entries.map(([kind, name]) => `${kind} ${name}`));
+    const gone = stale
+      .flatMap((route) => entriesOf(route, this.#deviceOf(route)))
+      .filter(([kind, name]) => !stays.has(`${kind} ${name}`));
     if (wanted.some(({ isTunnelled }) => isTunnelled)) await makeTunnel(own);
-    else if (stale.some(({ isTunnelled }) => isTunnelled)) await deleteTunnelIfUnused();
-    await runCommands(wanted.flatMap(commandsToAdd), { mustPass: true });
-    writeRecordFile(this.#recordPath, wanted);
+    // The strict check of sources would drop the packets that another node sends through the tunnel.
+    for (const device of new Set(
+      wanted.filter(({ hosts }) => hosts).map((one) => this.#deviceOf(one)),
+    ))
+      writeFileSync(`/proc/sys/net/ipv4/conf/${device}/rp_filter`, "2");
+    await runCommands(gone.flatMap(commandsToRemove));
+    await runCommands(entries.map(commandToAdd), { mustPass: true });
+    const hosts = all.flatMap((route) => route.hosts ?? []);
+    for (const family of new Set(hosts.map((one) => (one.includes(":") ? "-6" : "-4"))))
+      await syncHostRule(family);
+    if (stale.some(({ isTunnelled }) => isTunnelled)) await deleteTunnelIfUnused();
+    if (stale.length > 0) writeRecordFile(this.#recordPath, wanted);
+  }
+
+  #deviceOf({ isTunnelled }: PodRoute): string {
+    return isTunnelled ? TUNNEL : this.#wireguard;
   }
 }
 
-function commandsToAdd({ cidr, node, isTunnelled }: PodRoute): readonly Line[] {
-  if (!isTunnelled) return [["ip", `route replace ${cidr} via ${node}`]];
-  const [base, mac] = [networkAddressOf(cidr), macOf(node)];
-  return [
-    ["bridge", `fdb replace ${mac} dev ${TUNNEL} dst ${node}`],
-    ["ip", `neigh replace ${base} lladdr ${mac} dev ${TUNNEL} nud permanent`],
-    ["ip", `route replace ${cidr} via ${base} dev ${TUNNEL} onlink`],
-  ];
+/** An entry of one of the kernel's tables, in the words of iproute2. */
+type Entry = readonly [kind: "address" | "fdb" | "neigh" | "route", name: string, value: string];
+
+function entriesOf(route: PodRoute, device: string): readonly Entry[] {
+  const { cidr, node, isTunnelled, publicKey, hosts = [], source, ownCidr } = route;
+  if (!isTunnelled && publicKey === undefined) return [["route", cidr, `via ${node}`]];
+  const entries: Entry[] = [];
+  const base = networkAddressOf(cidr);
+  if (isTunnelled) {
+    entries.push(["fdb", `${macOf(node)} dev ${device}`, `dst ${node}`]);
+    entries.push(["neigh", `${base} dev ${device}`, `lladdr ${macOf(node)} nud permanent`]);
+  }
+  if (ownCidr !== undefined) {
+    // Masqueraded packets get this address, so their replies use the tunnel too.
+    const [bits, flags] = ownCidr.includes(":") ? [128, "nodad"] : [32, ""];
+    entries.push(["address", `${networkAddressOf(ownCidr)}/${bits} dev ${device}`, flags]);
+  }
+  const way = isTunnelled ? `via ${base} dev ${device} onlink` : `dev ${device}`;
+  entries.push(["route", cidr, source === undefined ? way : `${way} src ${source}`]);
+  for (const host of hosts) entries.push(["route", `${host} table ${HOST_TABLE}`, way]);
+  return entries;
 }
 
-/**
- * Returns the commands that remove a route. The other node's forwarding entry stays, because it has
- * no effect without a neighbour entry.
- */
-function commandsToRemove(
-  { cidr, isTunnelled }: PodRoute,
-  stays: ReadonlySet<string>,
-): readonly Line[] {
-  const neighbour: Line = ["ip", `neigh delete ${networkAddressOf(cidr)} dev ${TUNNEL}`];
-  return [
-    ...(stays.has(cidr) ? [] : [["ip", `route delete ${cidr}`] as const]),
-    ...(isTunnelled ? [neighbour] : []),
-  ];
+function commandToAdd([kind, name, value]: Entry): Line {
+  return [kind === "fdb" ? "bridge" : "ip", `${kind} replace ${name} ${value}`];
+}
+
+/** A forwarding entry stays, because it has no effect without a neighbour entry. */
+function commandsToRemove([kind, name]: Entry): readonly Line[] {
+  return kind === "fdb" ? [] : [["ip", `${kind} delete ${name}`]];
+}
+
+/** Sends marked packets to `HOST_TABLE` while any agent of this machine has routes there. */
+async function syncHostRule(family: "-4" | "-6"): Promise<void> {
+  const ip = (words: string): Promise<string> => runTool("ip", [family, ...words.split(" ")]);
+  const isWanted = (await ip("route show table all")).includes(`table ${HOST_TABLE} `);
+  if (isWanted === (await ip("rule")).includes(`lookup ${HOST_TABLE}`)) return;
+  // systemd-networkd deletes foreign rules, unless they have the kernel's protocol.
+  const rule = `fwmark ${TUNNEL_MARK}/${TUNNEL_MARK} lookup ${HOST_TABLE} protocol kernel`;
+  await ip(`rule ${isWanted ? "add" : "delete"} ${rule}`);
 }
 
 /** A program of iproute2 and its arguments. */
@@ -111,17 +149,18 @@ async function runCommands(lines: readonly Line[], { mustPass = false } = {}): P
 }
 
 async function makeTunnel(own: string): Promise<void> {
-  const links = await runTool("ip", ["-brief", "link", "show", "type", "vxlan"]);
-  if (links.split("\n").some((line) => line.startsWith(`${TUNNEL} `))) return;
-  // The cast describes iproute2's JSON output.
-  const [device] = JSON.parse(
-    await runTool("ip", ["-json", "address", "show", "to", own]),
-  ) as readonly { readonly mtu: number }[];
+  const links = await listLinks();
+  const found = links.find(({ ifname }) => ifname === TUNNEL);
+  const addresses = links.flatMap((link) => link.addr_info);
+  if (addresses.some(({ local }) => macOf(local) === found?.address)) return;
+  // The tunnel starts from an address that the machine has lost.
+  if (found) await runTool("ip", ["link", "delete", TUNNEL]);
+  const device = links.find((link) => link.addr_info.some(({ local }) => local === own));
   if (!device)
     throw new Error(`Cannot make a tunnel from ${own}: this machine has no such address`);
   const mtu = device.mtu - OVERHEAD[own.includes(":") ? "IPv6" : "IPv4"];
   const link = `link add ${TUNNEL} address ${macOf(own)} mtu ${mtu} up type vxlan`;
-  const tunnel = `id ${TUNNEL_ID} dstport ${TUNNEL_PORT} local ${own} nolearning`;
+  const tunnel = `id ${TUNNEL_ID} dstport ${VXLAN_PORT} local ${own} nolearning`;
   await runTool("ip", `${link} ${tunnel}`.split(" "));
 }
 

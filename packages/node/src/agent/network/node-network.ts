@@ -5,9 +5,10 @@
  */
 import { createHash } from "node:crypto";
 import { NODES } from "@sagong/api";
-import { REAL_NODES } from "@sagong/api/extensions";
+import { REAL_NODES, WIREGUARD_DEVICE_PREFIX, WIREGUARD_KEY } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Random } from "@sagong/base";
+import { findExecutable, toolFolders } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
@@ -16,12 +17,16 @@ import type { ContainerRuntime } from "../runtime/runtime.js";
 import { enableBridgeFilter } from "./bridged-packets.js";
 import { findFirewallBlocks } from "./find-firewall-blocks.js";
 import { openFirewall } from "./machine-firewall.js";
+import { findLinkMtu, findMtuOfRunningPods } from "./machine-links.js";
 import { findReachability, MachineRoutes } from "./machine-routes.js";
 import { masqueradeRules } from "./masquerade.js";
 import { NodePolicies } from "./node-policies.js";
 import type { PodTraffic } from "./plan-firewall.js";
-import { addressesOf, planRoutes, rangesOf } from "./plan-routes.js";
+import { addressesOf, planRoutes, rangesOf, wantsVxlan, wireguardKeyOf } from "./plan-routes.js";
 import { removeRules } from "./remove-rules.js";
+import { keepRouterAdvertisements } from "./router-advertisements.js";
+import { tunnelRules } from "./tunnel-rules.js";
+import { WIREGUARD_OVERHEAD, WireguardDevice } from "./wireguard-device.js";
 
 export interface NodeNetworkOptions {
   readonly nodeName: string;
@@ -54,6 +59,9 @@ export interface NodeNetworkDependencies {
 
 const RESYNC_MS = 30_000;
 const KEY = "network";
+/** How often to check that wireguard-go still runs. */
+const DEVICE_CHECK_MS = 500;
+const DEVICE_KEY = "device";
 
 export class NodeNetwork {
   /** Resolves when the node has its address ranges. */
@@ -62,10 +70,13 @@ export class NodeNetwork {
   readonly #dependencies: NodeNetworkDependencies;
   readonly #nodes: Informer<Node>;
   readonly #routes: MachineRoutes;
+  readonly #wireguard: WireguardDevice;
   readonly #queue: WorkQueue;
   readonly #table: string;
   /** Undefined if the CNI plug-ins enforce policies. */
   readonly #policies: NodePolicies | undefined;
+  /** Keeps the ranges of deleted nodes, because open connections still send to them. */
+  readonly #encryptedRanges = new Set<string>();
   #setReady: () => void = () => {};
   #ranges = "";
   /** Reason why policies do not apply between pods of this node. */
@@ -74,11 +85,14 @@ export class NodeNetwork {
   #blocks: readonly string[] = [];
 
   constructor(options: NodeNetworkOptions, dependencies: NodeNetworkDependencies) {
+    if (options.encrypt) requireEncryption(options);
     this.#options = options;
     this.#dependencies = dependencies;
     this.#nodes = new Informer({ resource: NODES, labelSelector: REAL_NODES }, dependencies);
-    this.#routes = new MachineRoutes(`${options.dataDir}/routes.json`);
-    this.#queue = new WorkQueue(() => this.#sync(), dependencies, 1);
+    this.#wireguard = wireguardOf(options.dataDir);
+    this.#routes = new MachineRoutes(`${options.dataDir}/routes.json`, this.#wireguard.name);
+    const work = async (key: string) => (key === KEY ? this.#sync() : this.#checkDevice());
+    this.#queue = new WorkQueue(work, dependencies, 1);
     const tables = tableNamesOf(options.dataDir);
     this.#table = tables.pods;
     const { nodeName, hasRoutes } = options;
@@ -104,36 +118,91 @@ export class NodeNetwork {
     await this.#queue.close();
     await this.#nodes.close();
     await this.#policies?.close({ isLeft });
-    if (isLeft || !this.#options.hasRoutes || this.#ranges === "") return;
+    if (isLeft || !this.#options.hasRoutes) return;
     await this.#routes.set([], this.#options.address);
+    await this.#wireguard.remove();
+    if (this.#ranges === "") return;
     await removeRules({ table: this.#table }, this.#dependencies.logger);
     await closeFirewall(this.#table, this.#dependencies.logger);
   }
 
   async #sync(): Promise<void> {
-    const { nodeName, address, hasRoutes } = this.#options;
-    const { runtime, onReady, logger } = this.#dependencies;
+    const { nodeName, hasRoutes, encrypt } = this.#options;
     const nodes = this.#nodes.list();
     const self = nodes.find(({ metadata }) => metadata.name === nodeName);
-    const own = self ? rangesOf(self) : [];
     // Assigning the ranges changes the Node, which triggers the next sync.
-    if (own.length === 0) return;
-    if (this.#ranges !== own.join()) {
-      await runtime.updateRuntimeConfig?.({ podCidrs: own });
-      this.#ranges = own.join();
-      logger.info("the node has its pod addresses", { podCidrs: this.#ranges });
-      onReady();
-      this.#setReady();
-    }
+    if (!self || rangesOf(self).length === 0) return;
+    if (!encrypt) await this.#useRanges(self);
     if (!hasRoutes) return;
     await this.#enableBridgeFilter();
-    const others = nodes.filter((node) => node !== self);
-    const plan = planRoutes(nodeName, nodes, await findReachability(others.flatMap(addressesOf)));
-    await this.#routes.set(plan.routes, address);
-    const rules = masqueradeRules({ table: this.#table, own, inside: plan.inside });
-    await runTool("nft", ["-f", "-"], rules);
-    await this.#openFirewall(plan.routes.length > 0 ? "cluster" : "node");
+    const traffic = await this.#connectNodes(self, nodes);
+    // Pods must not start before their traffic is encrypted.
+    if (encrypt) await this.#useRanges(self);
+    await this.#openFirewall(traffic);
     this.#queue.addAfter(KEY, RESYNC_MS);
+  }
+
+  async #useRanges(self: Node): Promise<void> {
+    const { runtime, onReady, logger } = this.#dependencies;
+    const podCidrs = rangesOf(self);
+    if (this.#ranges === podCidrs.join()) return;
+    if (podCidrs.some((cidr) => cidr.includes(":"))) keepRouterAdvertisements();
+    const overhead = this.#options.encrypt ? WIREGUARD_OVERHEAD : 0;
+    const mtu =
+      (await findMtuOfRunningPods()) ?? (await findLinkMtu(this.#addressOf(self))) - overhead;
+    await runtime.updateRuntimeConfig?.({ podCidrs, mtu });
+    this.#ranges = podCidrs.join();
+    logger.info("the node has its pod addresses", { podCidrs: this.#ranges, mtu });
+    onReady();
+    this.#setReady();
+  }
+
+  async #connectNodes(self: Node, nodes: readonly Node[]): Promise<PodTraffic> {
+    const { nodeName, encrypt } = this.#options;
+    const address = this.#addressOf(self);
+    const reach = await findReachability(nodes.flatMap(addressesOf));
+    const plan = planRoutes(nodeName, nodes, reach, { encrypt });
+    if (encrypt) {
+      await this.#publishKey(
+        self,
+        await this.#wireguard.set(plan.routes, await findLinkMtu(address)),
+      );
+      this.#queue.addAfter(DEVICE_KEY, DEVICE_CHECK_MS);
+    } else {
+      await this.#publishKey(self, undefined);
+      await this.#wireguard.remove();
+    }
+    for (const range of plan.inside) this.#encryptedRanges.delete(range);
+    for (const { cidr, publicKey } of plan.routes)
+      if (publicKey !== undefined) this.#encryptedRanges.add(cidr);
+    const rules = {
+      ...plan,
+      table: this.#table,
+      own: rangesOf(self),
+      encryptedRanges: [...this.#encryptedRanges],
+      wireguard: this.#wireguard.name,
+    };
+    await runTool("nft", ["-f", "-"], masqueradeRules(rules) + tunnelRules(rules));
+    await this.#routes.set(plan.routes, address);
+    return plan.routes.length > 0 ? "cluster" : "node";
+  }
+
+  async #publishKey(self: Node, key: string | undefined): Promise<void> {
+    if (wireguardKeyOf(self) === key) return;
+    const patch = { metadata: { annotations: { [WIREGUARD_KEY]: key ?? null } } };
+    const name = this.#options.nodeName;
+    await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge" });
+  }
+
+  #checkDevice(): void {
+    if (this.#wireguard.exists) return this.#queue.addAfter(DEVICE_KEY, DEVICE_CHECK_MS);
+    this.#dependencies.logger.warn("the WireGuard device is gone: creating it again");
+    this.#queue.add(KEY);
+  }
+
+  /** The agent itself may listen on a wildcard address. */
+  #addressOf(self: Node): string {
+    return addressesOf(self)[0] ?? this.#options.address;
   }
 
   async #openFirewall(traffic: PodTraffic): Promise<void> {
@@ -153,15 +222,37 @@ export class NodeNetwork {
   }
 }
 
+function requireEncryption({ hasRoutes }: NodeNetworkOptions): void {
+  if (!hasRoutes)
+    throw new Error(
+      "Cannot use --encrypt: other CNI plug-ins connect the pods; use their encryption",
+    );
+  if (findExecutable("wg", toolFolders()) === undefined)
+    throw new Error(
+      "Cannot use --encrypt: there is no wg on this machine; install wireguard-tools",
+    );
+}
+
+function agentMarkOf(dataDir: string): string {
+  return createHash("sha256").update(dataDir).digest("hex").slice(0, 8);
+}
+
+/** Names of interfaces have at most 15 characters. */
+function wireguardOf(dataDir: string): WireguardDevice {
+  return new WireguardDevice(`${WIREGUARD_DEVICE_PREFIX}${agentMarkOf(dataDir)}`.slice(0, 15));
+}
+
 /** Names of the agent's nftables tables. */
 function tableNamesOf(dataDir: string): { readonly pods: string; readonly policies: string } {
-  const mark = createHash("sha256").update(dataDir).digest("hex").slice(0, 8);
+  const mark = agentMarkOf(dataDir);
   return { pods: `sagong_pods_${mark}`, policies: `sagong_policies_${mark}` };
 }
 
 /** Removes the routes and rules of an agent that is not running. */
 export async function removeNodeNetwork(dataDir: string, logger: Logger): Promise<void> {
-  await new MachineRoutes(`${dataDir}/routes.json`).set([], "");
+  const wireguard = wireguardOf(dataDir);
+  await new MachineRoutes(`${dataDir}/routes.json`, wireguard.name).set([], "");
+  await wireguard.remove();
   for (const table of Object.values(tableNamesOf(dataDir))) await removeRules({ table }, logger);
   await closeFirewall(tableNamesOf(dataDir).pods, logger);
 }
@@ -175,5 +266,5 @@ async function closeFirewall(owner: string, logger: Logger): Promise<void> {
 
 /** Returns the Node fields that affect other nodes' networking. */
 function networkFingerprintOf(node: Node): string {
-  return [...rangesOf(node), ...addressesOf(node)].join();
+  return [...rangesOf(node), ...addressesOf(node), wireguardKeyOf(node), wantsVxlan(node)].join();
 }

@@ -39,6 +39,19 @@ const RULES: readonly Rule[] = [
   { chain: "FORWARD", name: "to-nodes", match: "-m conntrack --ctstate DNAT", isForCluster: true },
   // DNS and the API server are services. The machine's other ports stay closed to pods.
   { chain: "INPUT", name: "to-services", match: `-i ${BRIDGES} ${EXPECTED}` },
+  // Pods of other nodes reach both through a tunnel, after their node has translated the address.
+  {
+    chain: "INPUT",
+    name: "tunnel-tcp",
+    match: "-i sagong-+ -p tcp -m multiport --dports 6443,10053",
+    isForCluster: true,
+  },
+  {
+    chain: "INPUT",
+    name: "tunnel-udp",
+    match: "-i sagong-+ -p udp --dport 10053",
+    isForCluster: true,
+  },
 ];
 
 /** Returns the arguments of each iptables command. `listing` is the output of `iptables -S CHAIN`. */

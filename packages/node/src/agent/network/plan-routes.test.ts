@@ -1,11 +1,16 @@
 import type { Node } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { planRoutes, type Reachability } from "./plan-routes.js";
+import { formatWireguardConfig } from "./wireguard-device.js";
 
 const node = (name: string, podCIDRs: readonly string[], ...ips: readonly string[]): Node => ({
   metadata: { name },
   spec: { podCIDRs: [...podCIDRs] },
   status: { addresses: ips.map((address) => ({ type: "InternalIP", address })) },
+});
+const annotate = (one: Node, annotations: Record<string, string>): Node => ({
+  ...one,
+  metadata: { ...one.metadata, annotations },
 });
 const own = node("own", ["10.244.0.0/24", "fd00:244::/64"], "10.0.0.1", "fd00::1");
 const other = node("other", ["10.244.1.0/24", "fd00:244:0:1::/64"], "10.0.0.2", "fd00::2");
@@ -40,6 +45,24 @@ describe("planRoutes()", () => {
     const single = node("own", ["10.244.0.0/24", "fd00:244::/64"], "10.0.0.1");
     const { routes } = plan([single, other], { "10.0.0.2": "link", "fd00::2": "link" });
     expect(routes.map(({ isTunnelled }) => isTunnelled)).toEqual([false, true]);
+  });
+
+  it("uses VXLAN on one link only if both nodes ask for it", () => {
+    const tunnel = { "sagong.dev/tunnel": "always" };
+    const firstRoute = (...nodes: readonly Node[]) => plan(nodes, { "10.0.0.2": "link" }).routes[0];
+    expect(firstRoute(annotate(own, tunnel), other)?.isTunnelled).toBe(false);
+    expect(firstRoute(own, annotate(other, tunnel))?.isTunnelled).toBe(false);
+    expect(firstRoute(annotate(own, tunnel), annotate(other, tunnel))).toMatchObject({
+      isTunnelled: true,
+      hosts: ["10.0.0.2"],
+    });
+  });
+
+  it("neither configures an invalid key nor falls back to a plain route", () => {
+    const nodes = [own, annotate(other, { "sagong.dev/wireguard-key": "x\n[Peer]" })];
+    const { routes } = planRoutes("own", nodes, new Map([["10.0.0.2", "link"]]), { encrypt: true });
+    expect(routes[0]?.publicKey).toBeDefined();
+    expect(formatWireguardConfig("secret", routes)).not.toContain("[Peer]");
   });
 
   it("adds no routes to nodes on this machine or to unreachable nodes", () => {

@@ -1,8 +1,14 @@
 /**
  * Plans how this node reaches pods on other nodes. Nodes on the same machine share its network.
- * Nodes on the same link get a plain route. All other nodes get a tunnel (VXLAN, RFC 7348), because
- * routers do not know pod addresses. Pure.
+ * Both nodes of a pair make the same choice, also if one has an earlier version:
+ *
+ * 1. WireGuard, if both have a key.
+ * 2. VXLAN (RFC 7348), if both ask for it or a router is between them.
+ * 3. A plain route.
+ *
+ * Pure.
  */
+import { NODE_TUNNEL, WIREGUARD_KEY } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { parseRange, rangeText } from "@sagong/api/meta";
 
@@ -16,7 +22,19 @@ export interface PodRoute {
   readonly cidr: string;
   /** The other node's address. */
   readonly node: string;
+  /** Whether the route uses VXLAN. */
   readonly isTunnelled: boolean;
+  /** The other node's key, if the route uses WireGuard. */
+  readonly publicKey?: string | undefined;
+  /**
+   * The other node's addresses in the family of `cidr`, which pods reach through the tunnel too.
+   * This field and the next two are set if the nodes have agreed on the tunnel.
+   */
+  readonly hosts?: readonly string[];
+  /** This node's address in that family. */
+  readonly source?: string | undefined;
+  /** This node's pod range in that family. */
+  readonly ownCidr?: string | undefined;
 }
 
 export interface PodNetworkPlan {
@@ -33,6 +51,7 @@ export function planRoutes(
   own: string,
   nodes: readonly Node[],
   reach: ReadonlyMap<string, Reachability>,
+  { encrypt = false }: { readonly encrypt?: boolean | undefined } = {},
 ): PodNetworkPlan {
   const routes: PodRoute[] = [];
   const inside = new Set<string>();
@@ -43,6 +62,12 @@ export function planRoutes(
     for (const cidr of cidrs) inside.add(cidr);
     const addresses = addressesOf(node).filter((address) => reach.has(address));
     if (node.metadata.name === own || addresses.some((one) => reach.get(one) === "self")) continue;
+    const publicKey = encrypt ? wireguardKeyOf(node) : undefined;
+    if (self && (publicKey !== undefined || agreeOnVxlan(self, node))) {
+      routes.push(...planTunnel(self, node, { reach, publicKey }));
+      for (const one of addresses) inside.add(one);
+      continue;
+    }
     for (const cidr of cidrs) {
       const isV6 = cidr.includes(":");
       // A plain route needs a next hop in its own IP family, and this node needs an address in that
@@ -70,5 +95,44 @@ export function rangesOf({ spec }: Node): readonly string[] {
   return (spec?.podCIDRs ?? []).flatMap((text) => {
     const range = parseRange(text);
     return range ? rangeText(range) : [];
+  });
+}
+
+export function wireguardKeyOf({ metadata }: Node): string | undefined {
+  return metadata.annotations?.[WIREGUARD_KEY];
+}
+
+export function wantsVxlan({ metadata }: Node): boolean {
+  return metadata.annotations?.[NODE_TUNNEL] === "always";
+}
+
+/** A VXLAN device works in one IP family: that of its node's first address. */
+function agreeOnVxlan(...pair: readonly [Node, Node]): boolean {
+  const [one, other] = pair.map((node) => addressesOf(node)[0]?.includes(":"));
+  return pair.every(wantsVxlan) && one === other;
+}
+
+function planTunnel(
+  self: Node,
+  other: Node,
+  {
+    reach,
+    publicKey,
+  }: Pick<PodRoute, "publicKey"> & { readonly reach: ReadonlyMap<string, Reachability> },
+): readonly PodRoute[] {
+  const addresses = addressesOf(other).filter((address) => reach.has(address));
+  const [node] = addresses;
+  if (node === undefined) return [];
+  return rangesOf(other).map((cidr) => {
+    const isOfFamily = (text: string): boolean => text.includes(":") === cidr.includes(":");
+    return {
+      cidr,
+      node,
+      isTunnelled: publicKey === undefined,
+      publicKey,
+      hosts: addresses.filter(isOfFamily),
+      source: addressesOf(self).find((one) => isOfFamily(one) && reach.get(one) === "self"),
+      ownCidr: rangesOf(self).find(isOfFamily),
+    };
   });
 }

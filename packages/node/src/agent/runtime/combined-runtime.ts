@@ -24,6 +24,7 @@ import {
   type RuntimeFeatures,
   type RuntimeHandler,
 } from "./runtime.js";
+import type { PodNetworkSettings } from "./network/cni-config.js";
 
 export interface CombinedRuntime {
   /** Handler name for this runtime, in addition to the runtime's own handlers. */
@@ -204,7 +205,7 @@ class DispatchingRuntime implements ContainerRuntime {
       .find((why) => why !== undefined);
   }
 
-  async updateRuntimeConfig(config: { readonly podCidrs: readonly string[] }): Promise<void> {
+  async updateRuntimeConfig(config: PodNetworkSettings): Promise<void> {
     for (const runtime of this.#all) await runtime.updateRuntimeConfig?.(config);
   }
 

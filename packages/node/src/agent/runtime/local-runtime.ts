@@ -22,6 +22,7 @@ import { connectToPod } from "./process/connect-to-pod.js";
 import { portFinders, type SandboxProcesses } from "./process/ports/port-holders.js";
 import { type ContainerRuntime, type PodAdmission, RuntimeError } from "./runtime.js";
 import { PodSandboxes } from "./sandboxes/pod-sandboxes.js";
+import type { PodNetworkSettings } from "./network/cni-config.js";
 
 export interface LocalRuntimeOptions {
   /** Absolute path. */
@@ -83,8 +84,8 @@ export abstract class LocalRuntime<C extends LocalContainer> {
     this.sandboxes.admit = admit;
   }
 
-  async updateRuntimeConfig({ podCidrs }: { readonly podCidrs: readonly string[] }): Promise<void> {
-    this.#options.network.useRanges(podCidrs);
+  async updateRuntimeConfig(settings: PodNetworkSettings): Promise<void> {
+    this.#options.network.useRanges(settings);
   }
 
   async updatePodSandbox(sandboxId: string, limits: ResourceLimits): Promise<void> {

@@ -5,7 +5,7 @@
 import { join, resolve } from "node:path";
 import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Clock, Logger, Random } from "@sagong/base";
-import type { NetworkList } from "./network/cni-config.js";
+import type { NetworkList, PodNetworkSettings } from "./network/cni-config.js";
 import { nodeNetworkList } from "./network/cni-network.js";
 import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.js";
 import { shareNetwork } from "./network/shared-network.js";
@@ -87,8 +87,8 @@ export async function openNodeRuntime(
     }
     const { openCriRuntime } = await import("./cri/cri-runtime.js");
     const networkDir = join(rootDir, "network");
-    const nodeNetwork = (podCidrs: readonly string[]): NetworkList =>
-      nodeNetworkList(networkDir, podCidrs);
+    const nodeNetwork = (settings: PodNetworkSettings): NetworkList =>
+      nodeNetworkList(networkDir, settings);
     const place = {
       rootDir: join(rootDir, "cri"),
       endpoint,

@@ -18,6 +18,7 @@ import type {
 import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.js";
 import type { Listener, PortOwner, PortAddress } from "./model/port-holders.js";
 import type { ResourceLimits } from "./model/resource-limits.js";
+import type { PodNetworkSettings } from "./network/cni-config.js";
 
 /** Features and images for pods whose RuntimeClass names the handler. */
 export interface RuntimeHandler {
@@ -118,7 +119,7 @@ export interface ContainerRuntime extends RuntimeHandler {
    */
   networkNotReadyReason?(): string | undefined;
   /** Sets the node's address ranges for pods, if the cluster assigns them. */
-  updateRuntimeConfig?(config: { readonly podCidrs: readonly string[] }): Promise<void>;
+  updateRuntimeConfig?(config: PodNetworkSettings): Promise<void>;
 
   /**
    * Registers a check that must pass before a pod's containers start. `admit` gets the pod's

@@ -26,7 +26,11 @@ import type {
 } from "../model/container-streams.js";
 import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
 import type { ResourceLimits } from "../model/resource-limits.js";
-import { type NetworkList, writeCniConfig } from "../network/cni-config.js";
+import {
+  type NetworkList,
+  writeCniConfig,
+  type PodNetworkSettings,
+} from "../network/cni-config.js";
 import {
   type ContainerRuntime,
   type PodAdmission,
@@ -68,7 +72,7 @@ export interface CriRuntimeOptions {
    * written to the runtime's network folder, unless that folder already has one. If undefined, the
    * network is configured outside of Sagong.
    */
-  readonly nodeNetwork?: ((podCidrs: readonly string[]) => NetworkList) | undefined;
+  readonly nodeNetwork?: ((settings: PodNetworkSettings) => NetworkList) | undefined;
   /** Control groups that the runtime sees. Default: those of the agent. */
   readonly cgroups?: CgroupFacts | undefined;
 }
@@ -219,13 +223,13 @@ class CriRuntime implements ContainerRuntime {
     this.#sandboxes.admit = admit;
   }
 
-  async updateRuntimeConfig({ podCidrs }: { readonly podCidrs: readonly string[] }): Promise<void> {
-    const runtimeConfig = { networkConfig: { podCidr: podCidrs.join(",") } };
+  async updateRuntimeConfig(settings: PodNetworkSettings): Promise<void> {
+    const runtimeConfig = { networkConfig: { podCidr: settings.podCidrs.join(",") } };
     await this.#connection.call(methods.updateRuntimeConfig, { runtimeConfig });
     const { nodeNetwork } = this.#options;
     if (!nodeNetwork) return;
     const { clock, logger, status } = this.#opened;
-    if (!writeCniConfig(status.networkDir, nodeNetwork(podCidrs))) return;
+    if (!writeCniConfig(status.networkDir, nodeNetwork(settings))) return;
     logger.info("configured the pod network of the container runtime", { in: status.networkDir });
     // The runtime reads the folder after a delay, and would refuse pods that start earlier.
     const untilMs = clock.monotonicMs() + NETWORK_MS;

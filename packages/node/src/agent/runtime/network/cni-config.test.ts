@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { readNetworkList } from "./cni-config.js";
+import { defaultNetworkList, readNetworkList } from "./cni-config.js";
 
 let folder: string;
 beforeEach(() => {
@@ -33,4 +33,9 @@ describe("readNetworkList()", () => {
     write("10-a.conf", content);
     expect(() => readNetworkList(folder)).toThrow(message);
   });
+});
+
+it("defaultNetworkList() has the given MTU, and a version that the plug-ins 0.9 know", () => {
+  const list = defaultNetworkList({ bridge: "b", addressDir: folder, podCidrs: [], mtu: 1450 });
+  expect([list.cniVersion, list.plugins[0]?.["mtu"]]).toEqual(["0.4.0", 1450]);
 });

@@ -89,12 +89,17 @@ function checkPlugin(value: unknown, index: number): PluginConfig {
   throw new Error(`plugins[${index}].type: expected the name of a plug-in`);
 }
 
-export interface DefaultNetworkOptions {
+export interface PodNetworkSettings {
+  readonly podCidrs: readonly string[];
+  /** Default: 1500. */
+  readonly mtu?: number;
+}
+
+export interface DefaultNetworkOptions extends PodNetworkSettings {
   /** Name of the bridge interface for the node's pods. At most 15 characters. */
   readonly bridge: string;
   /** Folder in which the allocated addresses are recorded. */
   readonly addressDir: string;
-  readonly podCidrs: readonly string[];
 }
 
 /**
@@ -106,14 +111,16 @@ export function defaultNetworkList({
   bridge,
   addressDir,
   podCidrs,
+  mtu,
 }: DefaultNetworkOptions): NetworkList {
   return {
-    cniVersion: "1.0.0",
+    cniVersion: "0.4.0", // The newest that the plug-ins of Debian 11 and Ubuntu 22.04 know.
     name: "sagong",
     plugins: [
       {
         type: "bridge",
         bridge,
+        mtu,
         isGateway: true,
         ipMasq: false,
         hairpinMode: true, // Allows a pod to reach itself through its service.

@@ -22,6 +22,7 @@ import {
   defaultNetworkList,
   type PluginConfig,
   readNetworkList,
+  type PodNetworkSettings,
 } from "./cni-config.js";
 import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.js";
 import { connectInNamespace } from "./connect-in-namespace.js";
@@ -83,9 +84,9 @@ const CLOSING_AT_ONCE = 8;
 /**
  * Returns the default pod network for all of a node's runtimes: one bridge with one address pool.
  */
-export function nodeNetworkList(dataDir: string, podCidrs: readonly string[]): NetworkList {
+export function nodeNetworkList(dataDir: string, settings: PodNetworkSettings): NetworkList {
   const bridge = bridgeOf(agentIdOf(dataDir));
-  return defaultNetworkList({ bridge, addressDir: join(dataDir, "addresses"), podCidrs });
+  return defaultNetworkList({ bridge, addressDir: join(dataDir, "addresses"), ...settings });
 }
 
 function agentIdOf(dataDir: string): string {
@@ -124,9 +125,9 @@ export class CniNetwork implements PodNetwork {
     await prepareNamespaceFolder(this.#namespaceDir);
   }
 
-  useRanges(podCidrs: readonly string[]): void {
+  useRanges(settings: PodNetworkSettings): void {
     const { dataDir } = this.#options;
-    writeRecordFile(join(dataDir, OWN_LIST), nodeNetworkList(dataDir, podCidrs));
+    writeRecordFile(join(dataDir, OWN_LIST), nodeNetworkList(dataDir, settings));
   }
 
   async attach(pod: SandboxNetworkRequest): Promise<readonly string[]> {

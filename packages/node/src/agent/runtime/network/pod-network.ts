@@ -4,6 +4,7 @@
  */
 import type { Duplex } from "node:stream";
 import type { PodSandboxConfig } from "../model/pod-sandbox.js";
+import type { PodNetworkSettings } from "./cni-config.js";
 
 export interface SandboxNetworkRequest {
   /** Id of the pod's sandbox. */
@@ -29,7 +30,7 @@ export interface PodNetwork {
    */
   open(): Promise<void>;
   /** Sets the node's address ranges for pods, after the cluster has assigned them. */
-  useRanges(podCidrs: readonly string[]): void;
+  useRanges(settings: PodNetworkSettings): void;
   /** Connects a pod and returns its addresses. Empty if it uses the machine's network. */
   attach(pod: SandboxNetworkRequest): Promise<readonly string[]>;
   /** Whether a pod that a previous agent has connected is still connected. */

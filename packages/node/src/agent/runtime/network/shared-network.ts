@@ -25,7 +25,7 @@ export function shareNetwork(network: PodNetwork, count: number): readonly PodNe
       return network.obstacle;
     },
     open: () => network.open(),
-    useRanges: (podCidrs) => network.useRanges(podCidrs),
+    useRanges: (settings) => network.useRanges(settings),
     attach: (pod) => network.attach(pod),
     resume: (pod, ips) => network.resume(pod, ips),
     endOthers,
