@@ -53,7 +53,8 @@ cni() {
 }
 `;
 
-const DETACH = `${FUNCTIONS}cni DEL
+/** The plug-ins 0.9 refuse the path of a namespace that does not exist. */
+const DETACH = `${FUNCTIONS}(CNI_NETNS= && cni DEL)
 [ ! -e $CNI_NETNS ] || ip netns delete ${NAMESPACE}`;
 
 /** Removes the remains of an interrupted proof first. */
