@@ -33,6 +33,7 @@ export type Tool =
   | "slirp4netns"
   | "wirefilter"
   | "zsh"
+  | `node-${20 | 24 | 26}/bin/node`
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`
   | "wg";

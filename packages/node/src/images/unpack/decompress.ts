@@ -3,13 +3,15 @@ import { pipeline, Readable, type Transform } from "node:stream";
 import * as zlib from "node:zlib";
 import { errorText } from "@sagong/base";
 import { ImageError } from "../image-error.js";
+import { zstdFrames } from "./zstd-frames.js";
 
 const GZIP = [0x1f, 0x8b];
 const ZSTD = [0x28, 0xb5, 0x2f, 0xfd];
 const CHUNK_BYTES = 256 * 1024;
 
 /** Available since Node 22.15, but missing in the types of the oldest supported Node. */
-const { createZstdDecompress } = zlib as {
+const { createZstdDecompress, zstdDecompressSync } = zlib as {
+  readonly zstdDecompressSync?: (frame: Buffer) => Buffer;
   readonly createZstdDecompress?: (options: { readonly chunkSize: number }) => Transform;
 };
 
@@ -29,9 +31,7 @@ export async function* decompress(
     if (startsWithBytes(GZIP))
       yield* pipeThrough(whole, zlib.createGunzip({ chunkSize: CHUNK_BYTES }));
     else if (!startsWithBytes(ZSTD)) yield* whole;
-    else if (createZstdDecompress)
-      yield* pipeThrough(whole, createZstdDecompress({ chunkSize: CHUNK_BYTES }));
-    else yield* decompressZstdInJs(whole);
+    else yield* decompressZstd(whole);
   } catch (error) {
     // zlib's own errors mean that the data is invalid. Other errors come from the source or the
     // reader.
@@ -47,6 +47,17 @@ async function* pipeThrough(
   // A failure destroys `transform` with the same error, which its reader receives.
   pipeline(Readable.from(source, { objectMode: false }), transform, () => undefined);
   yield* transform as AsyncIterable<Uint8Array>;
+}
+
+async function* decompressZstd(
+  source: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  if (!createZstdDecompress || !zstdDecompressSync) return yield* decompressZstdInJs(source);
+  for await (const frame of zstdFrames(source)) {
+    // For a small frame, a stream would cost more than the decoding.
+    if (Buffer.isBuffer(frame)) yield zstdDecompressSync(frame);
+    else yield* pipeThrough(frame, createZstdDecompress({ chunkSize: CHUNK_BYTES }));
+  }
 }
 
 /** Decompresses with `fzstd`, which returns its output through a callback for each piece of input. */
