@@ -15,8 +15,18 @@ import { type Clock, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { startControllerManager } from "@sagong/controllers";
 import { ingressSpecFor, openIngressCluster } from "@sagong/fixtures/ingress-cluster";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  afterAll,
+  beforeAll,
+  describe,
+  expect,
+  it,
+  onTestFinished,
+  type TestContext,
+  vi,
+} from "vitest";
 import { findTool } from "../support/tools.js";
+import { type BoulderCertificate, BoulderOrders } from "./support/boulder-orders.js";
 import { startPebble } from "./support/pebble.js";
 
 const clock = realClock();
@@ -39,8 +49,9 @@ async function openSite({ isEnabled = true } = {}) {
   if (isEnabled) await enable();
   await cluster.serve("web", [await cluster.listen(createServer((_, out) => out.end("web")))]);
   let seed = 1;
+  let skippedMs = 0;
   const clockAhead = (days: number): Clock => ({
-    wallMs: () => clock.wallMs() + days * 86_400_000,
+    wallMs: () => clock.wallMs() + skippedMs + days * 86_400_000,
     monotonicMs: () => clock.monotonicMs(),
     schedule: (delayMs, callback) => clock.schedule(delayMs, callback),
   });
@@ -54,6 +65,8 @@ async function openSite({ isEnabled = true } = {}) {
     ...cluster,
     pebble,
     enable,
+    /** Advances the controllers' date, but not their timers. */
+    skipHours: (hours: number) => (skippedMs += hours * 3_600_000),
     /** Restarts the controller manager, with a clock that may be some days ahead. */
     restart: async (daysAhead = 0) => {
       await manager.close();
@@ -130,6 +143,83 @@ describe.skipIf(!findTool("pebble"))("a cluster without the ConfigMap acme", () 
     await site.enable();
     for (const host of ["chart.test", "domain.test"]) await site.trusted(host);
     await site.redirected("http://chart.test/");
+  });
+});
+
+describe.skipIf(!findTool("pebble")).concurrent("an authority that behaves like Boulder", () => {
+  async function openBoulderSite(context: TestContext) {
+    const site = await openSite();
+    context.onTestFinished(() => site.close());
+    const boulder = new BoulderOrders();
+    site.pebble.boulder = boulder;
+    /** Waits until the host has a certificate, and the cluster has asked when to renew it. */
+    const checked = async (host: string, old?: BoulderCertificate) => {
+      const found = boulder.certificates.get(await site.trusted(host, old?.x509.serialNumber))!;
+      await waitFor(() => expect(found.checks).toBe(1));
+      return found;
+    };
+    return { ...site, checked };
+  }
+
+  it("keeps an order after 404 and 503, and obeys Retry-After across a restart", async (context) => {
+    const site = await openBoulderSite(context);
+    let refusals = 0;
+    site.pebble.intercept = (path, response) => {
+      if (!path.startsWith("/finalize-order/")) return false;
+      refusals++;
+      response.writeHead(503, { "retry-after": "1800" }).end();
+      return true;
+    };
+    await site.ask("busy", ["busy.test"]);
+    const message = await site.event("busy", "the authority answered");
+    expect(message).toContain("status 503; next try at ");
+    await site.restart();
+    await site.event("busy", message, 2);
+    expect(refusals).toBe(1);
+    site.pebble.intercept = () => false;
+    site.skipHours(0.5);
+    await site.restart();
+    await site.trusted("busy.test");
+    expect(site.ordersOf("busy.test")).toHaveLength(1);
+    expect(site.startsOf("busy.test")).toEqual([200]);
+  });
+
+  it("replaces revoked certificates at the next check, even if `replaces` is refused", async (context) => {
+    const site = await openBoulderSite(context);
+    for (const name of ["good", "revoked", "taken"]) await site.ask(name, [`${name}.test`]);
+    const good = await site.checked("good.test");
+    const revoked = await site.checked("revoked.test");
+    const taken = await site.checked("taken.test");
+    revoked.isRevoked = taken.isRevoked = taken.isReplaced = true;
+    site.skipHours(7);
+    await site.ask("wake", ["wake.localhost"]);
+    await site.event("revoked", "the authority asks for an early renewal");
+    await site.checked("revoked.test", revoked);
+    await site.checked("taken.test", taken);
+    expect(revoked.isReplaced).toBe(true);
+    expect(good.checks).toBe(2);
+    const hosts = ["good.test", "revoked.test", "taken.test"];
+    expect(hosts.map((host) => site.ordersOf(host).length)).toEqual([1, 2, 3]);
+  });
+
+  it("keeps a certificate while its renewal information fails, and asks again", async (context) => {
+    const site = await openBoulderSite(context);
+    let failures = 0;
+    site.pebble.intercept = (path, response) => {
+      if (!path.includes("renewal-info")) return false;
+      failures++;
+      response.destroy();
+      return true;
+    };
+    await site.ask("kept", ["kept.test"]);
+    await waitFor(() => expect(failures).toBe(1));
+    await site.ask("pass", ["pass.localhost"]);
+    await site.event("pass", "not ordered");
+    site.pebble.intercept = () => false;
+    site.skipHours(2);
+    await site.ask("wake", ["wake.localhost"]);
+    await site.checked("kept.test");
+    expect([failures, site.ordersOf("kept.test").length]).toEqual([1, 1]);
   });
 });
 

@@ -9,6 +9,7 @@
 export interface AcmeAnswer {
   readonly status: number;
   readonly text: string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 interface Challenge {

@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { vi } from "vitest";
 import { BoulderChallenges } from "./boulder-challenges.js";
+import type { BoulderOrders } from "./boulder-orders.js";
 import { spawnDaemon } from "../../support/spawn-daemon.js";
 
 export interface Pebble {
@@ -23,6 +24,8 @@ export interface Pebble {
   /** The hosts of each order that the authority or `intercept` has answered, except for bad nonces. */
   readonly orders: string[];
   readonly challenges: BoulderChallenges;
+  /** Adds more of Boulder's behaviour. Set it before the first order. */
+  boulder?: BoulderOrders;
   /** Returns true if it takes the request, which then does not reach the authority. */
   intercept: (path: string, response: ServerResponse) => boolean;
   setAddress(host: string, address: string): Promise<void>;
@@ -113,27 +116,30 @@ async function forward(
 ): Promise<void> {
   const { method, url: path = "", headers } = incoming;
   const body = (await incoming.toArray()).join("");
+  const { hosts, replaces } = path === "/order-plz" ? parseOrder(body) : {};
   response.once("finish", () => {
-    if (path === "/order-plz" && response.statusCode !== 400) pebble.orders.push(hostsOf(body));
+    if (hosts && response.statusCode !== 400) pebble.orders.push(hosts);
   });
   if (pebble.intercept(path, response)) return;
-  const refusal = pebble.challenges.refuseSecondStart(path);
-  if (refusal) {
-    response.writeHead(refusal.status).end(refusal.text);
+  const own = pebble.boulder?.answer(path, replaces) ?? pebble.challenges.refuseSecondStart(path);
+  if (own) {
+    response.writeHead(own.status, own.headers).end(own.text);
     return;
   }
   const sent = request({ host: HOST, port, method, path, headers, ca }).end(body);
   const [answer] = (await once(sent, "response")) as [IncomingMessage];
   const original = { status: answer.statusCode ?? 502, text: (await answer.toArray()).join("") };
-  const { status, text } = pebble.challenges.rewrite(path, original);
+  const changed = pebble.boulder?.rewrite(path, replaces, original) ?? original;
+  const { status, text } = pebble.challenges.rewrite(path, changed);
   delete answer.headers["content-length"];
   response.writeHead(status, answer.headers).end(text);
 }
 
-function hostsOf(body: string): string {
+function parseOrder(body: string): { hosts: string; replaces: string | undefined } {
   const { payload } = JSON.parse(body) as { payload: string };
   const order = JSON.parse(Buffer.from(payload, "base64url").toString()) as {
     identifiers: { value: string }[];
+    replaces?: string;
   };
-  return order.identifiers.map(({ value }) => value).join(",");
+  return { hosts: order.identifiers.map(({ value }) => value).join(","), replaces: order.replaces };
 }

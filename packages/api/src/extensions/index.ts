@@ -143,6 +143,7 @@ export {
   acmeMessagePrefix,
   acmeStatusOf,
   issuedAnnotations,
+  type IssuedCertificate,
   readIssuedCertificate,
 } from "./deploy/acme-certificate.js";
 export {

@@ -28,15 +28,18 @@ export class AcmeError extends Error {
   readonly retryAtMs: number | undefined;
   /** The type of the authority's problem document, without its prefix: `rateLimited`. */
   readonly problemType: string | undefined;
+  /** The HTTP status, if the authority has refused a request. */
+  readonly status: number | undefined;
 
   constructor(
     message: string,
-    more: Partial<Pick<AcmeError, "isTransient" | "retryAtMs" | "problemType">> = {},
+    more: Partial<Pick<AcmeError, "isTransient" | "retryAtMs" | "problemType" | "status">> = {},
   ) {
     super(message.slice(0, MESSAGE_LENGTH_MAX));
     this.isTransient = more.isTransient ?? false;
     this.retryAtMs = more.retryAtMs;
     this.problemType = more.problemType;
+    this.status = more.status;
   }
 }
 
@@ -87,10 +90,20 @@ export class AcmeClient {
       await this.post(this.#accountUrl, { contact });
   }
 
-  urlOf(name: "newAccount" | "newNonce" | "newOrder"): string {
+  urlOf(name: "newAccount" | "newNonce" | "newOrder" | "renewalInfo"): string {
     const url = this.#directory[name];
     if (typeof url === "string") return url;
     throw new AcmeError(`${this.#settings.server} has no ${name}, expected an ACME directory`);
+  }
+
+  /** Whether the authority supports ARI (RFC 9773). */
+  get hasRenewalInfo(): boolean {
+    return "renewalInfo" in this.#directory;
+  }
+
+  async getRenewalInfo(id: string): Promise<AcmeResponse> {
+    const url = `${this.urlOf("renewalInfo").replace(/\/$/, "")}/${id}`;
+    return this.#requireSuccess(await this.#send("GET", url));
   }
 
   /** The text that the ingress must serve for a challenge. */
@@ -116,17 +129,17 @@ export class AcmeClient {
   }
 
   #requireSuccess(response: AcmeResponse): AcmeResponse {
-    const { status, headers, json } = response;
+    const { status, json } = response;
     if (status >= 200 && status < 300) return response;
     const message = `the authority answered ${describeProblem(json) ?? `with status ${status}`}`;
     const nowMs = this.#dependencies.clock.wallMs();
-    const after = headers["retry-after"] ?? "";
-    const askedMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - nowMs;
+    const askedMs = retryAfterMs(response, nowMs) ?? 0;
     const problemType = problemTypeOf(json);
     const isLimited = status === 429 || problemType === "rateLimited";
     const waitMs = askedMs > 0 ? Math.min(askedMs, LIMITED_MS_MAX) : isLimited ? LIMITED_MS : 0;
-    if (waitMs > 0) throw new AcmeError(message, { problemType, retryAtMs: nowMs + waitMs });
-    throw new AcmeError(message, { problemType, isTransient: status >= 500 });
+    if (waitMs > 0)
+      throw new AcmeError(message, { status, problemType, retryAtMs: nowMs + waitMs });
+    throw new AcmeError(message, { status, problemType, isTransient: status >= 500 });
   }
 
   async #send(method: string, url: string, body?: string): Promise<AcmeResponse> {
@@ -160,6 +173,13 @@ export class AcmeClient {
 export function locationOf({ headers: { location } }: AcmeResponse): string {
   if (location) return location;
   throw new AcmeError("the authority's answer has no Location header");
+}
+
+/** Undefined if the response has no valid Retry-After header. */
+export function retryAfterMs({ headers }: AcmeResponse, nowMs: number): number | undefined {
+  const after = headers["retry-after"] ?? "";
+  const waitMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - nowMs;
+  return Number.isNaN(waitMs) ? undefined : waitMs;
 }
 
 /** Formats a problem document (RFC 7807). Undefined if the value is none. */

@@ -18,7 +18,7 @@ export interface DownloadedCertificate {
 
 export interface OrderTask {
   readonly hosts: readonly string[];
-  /** Stores the order's progress for the next step. */
+  /** Stores the order's progress, and publishes its answers. */
   readonly save: (order: OpenOrder) => Promise<void>;
 }
 
@@ -29,24 +29,27 @@ interface Authorization {
   readonly challenge: Readonly<Record<string, unknown>>;
 }
 
-/** Creates the order. The authority checks no challenge before `advanceOrder`. */
-export async function createOrder(acme: AcmeClient, hosts: readonly string[]): Promise<OpenOrder> {
+/** `replaces` is the ID of the hosts' current certificate (RFC 9773, 5). */
+export async function createOrder(
+  acme: AcmeClient,
+  hosts: readonly string[],
+  replaces?: string,
+): Promise<OpenOrder> {
   const identifiers = hosts.map((value) => ({ type: "dns", value }));
-  const response = await acme.post(acme.urlOf("newOrder"), { identifiers });
-  const answers: Record<string, string> = {};
-  for (const { host, status, challenge } of await readAuthorizations(acme, response.json)) {
-    if (status !== "pending") continue;
-    const { token } = challenge;
-    if (typeof token !== "string" || !/^[\w-]{1,256}$/.test(token))
-      throw new AcmeError(`the authority offers no HTTP-01 challenge for ${host}`);
-    answers[host] = await acme.answerFor(token);
+  try {
+    const response = await acme.post(acme.urlOf("newOrder"), { identifiers, replaces });
+    return { url: locationOf(response), privateKey: newPrivateKey(), answers: {} };
+  } catch (error) {
+    // An earlier order or another account may hold the certificate. That must not stop its renewal.
+    const isRefused = error instanceof AcmeError && !error.isTransient && !error.retryAtMs;
+    if (replaces === undefined || !isRefused) throw error;
+    return createOrder(acme, hosts);
   }
-  return { url: locationOf(response), privateKey: newPrivateKey(), answers };
 }
 
 /**
- * Takes the next step. The order's answers must be published. Returns undefined if the authority is
- * still working, and rejects with `AcmeError` if the order has failed.
+ * Takes the next step. Returns undefined if the authority is still working. Rejects with `AcmeError`
+ * if the order or a request has failed.
  */
 export async function advanceOrder(
   acme: AcmeClient,
@@ -58,13 +61,16 @@ export async function advanceOrder(
   switch (order["status"]) {
     case "pending": {
       const started = new Set(open.startedChallenges);
-      for (const { status, challenge } of await readAuthorizations(acme, order)) {
+      const authorizations = await readAuthorizations(acme, order);
+      const pending = authorizations.filter(({ status }) => status === "pending");
+      const answers = { ...open.answers, ...(await answersFor(acme, pending)) };
+      await save({ ...open, answers });
+      for (const { challenge } of pending) {
         const challengeUrl = String(challenge["url"]);
-        const isPending = status === "pending" && challenge["status"] === "pending";
-        if (!isPending || started.has(challengeUrl)) continue;
+        if (challenge["status"] !== "pending" || started.has(challengeUrl)) continue;
         await startChallenge(acme, challengeUrl);
         started.add(challengeUrl);
-        await save({ ...open, startedChallenges: [...started] });
+        await save({ ...open, answers, startedChallenges: [...started] });
       }
       return undefined;
     }
@@ -80,6 +86,20 @@ export async function advanceOrder(
     default:
       throw new AcmeError(await explainFailure(acme, order));
   }
+}
+
+async function answersFor(
+  acme: AcmeClient,
+  pending: readonly Authorization[],
+): Promise<OpenOrder["answers"]> {
+  const answers: Record<string, string> = {};
+  for (const { host, challenge } of pending) {
+    const { token } = challenge;
+    if (typeof token !== "string" || !/^[\w-]{1,256}$/.test(token))
+      throw new AcmeError(`the authority offers no HTTP-01 challenge for ${host}`);
+    answers[host] = await acme.answerFor(token);
+  }
+  return answers;
 }
 
 /**

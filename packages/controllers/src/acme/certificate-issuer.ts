@@ -19,6 +19,7 @@ import {
   planCertificate,
   renewalTimeOf,
 } from "./plan.js";
+import { readRenewalId, RenewalChecks } from "./renewal-checks.js";
 import type { WantedCertificate } from "./wanted-certificates.js";
 
 export interface IssuerTask {
@@ -33,11 +34,16 @@ export interface IssuerTask {
 const POLL_MS = { min: 500, max: 60_000 } as const;
 /** An order that the authority has not finished by then has failed. */
 const ORDER_MS_MAX = 15 * 60_000;
+/** Up to this age, an order stays open when the authority asks for a wait. */
+const POSTPONE_MS_MAX = 3_600_000;
+/** Up to this age of an order, 404 gets no warning: Let's Encrypt reads from replicas that can lag. */
+const REPLICATION_MS_MAX = 60_000;
 
 export class CertificateIssuer {
   readonly #context: ControllerContext;
   readonly #events: CertificateEvents;
   readonly #signal: AbortSignal;
+  readonly #renewals: RenewalChecks;
   #session: { readonly settings: string; readonly acme: AcmeClient } | undefined;
   /** Time of the next poll, by the URL of the open order. */
   readonly #pollsAtMs = new Map<string, number>();
@@ -46,6 +52,7 @@ export class CertificateIssuer {
     this.#context = context;
     this.#events = events;
     this.#signal = signal;
+    this.#renewals = new RenewalChecks(context, events);
   }
 
   /** Takes one step. Returns the time of the next one. `cached` is the informer's secret. */
@@ -73,9 +80,11 @@ export class CertificateIssuer {
         await store.saveAttempt(key, undefined);
         return Infinity;
       }
-      case "keep":
+      case "keep": {
         await store.saveAttempt(key, undefined);
-        return step.untilMs;
+        const check = { ...step, wanted, openSession: () => this.#openSession(task) };
+        return Math.min(step.issued.renewAtMs, await this.#renewals.checkIfDue(check));
+      }
       case "wait": {
         const text = `${step.why}; next try at ${timeText(step.untilMs)}`;
         this.#events.report(wanted, ACME_REASONS.failed, text);
@@ -83,7 +92,7 @@ export class CertificateIssuer {
       }
       case "order":
         await store.saveAttempt(key, step.attempt, [...store.book.history, step.entry]);
-        return this.#order(task, step.attempt);
+        return this.#order(task, step.attempt, step.replaced);
       case "continue":
         return this.#continue(task, { ...step, secret });
     }
@@ -95,12 +104,14 @@ export class CertificateIssuer {
     return planCertificate(wanted, { ...facts, nowMs: this.#context.clock.wallMs() });
   }
 
-  async #order(task: IssuerTask, attempt: Attempt): Promise<number> {
+  async #order(task: IssuerTask, attempt: Attempt, replaced: Secret | undefined): Promise<number> {
     const { key, wanted, store, settings } = task;
     const text = `ordering a certificate for ${wanted.hosts.join(", ")} from ${settings.server}`;
     this.#events.record(wanted, ACME_REASONS.ordered, text);
     try {
-      const order = await createOrder(await this.#openSession(task), wanted.hosts);
+      const acme = await this.#openSession(task);
+      const replaces = replaced && acme.hasRenewalInfo ? readRenewalId(replaced) : undefined;
+      const order = await createOrder(acme, wanted.hosts, replaces);
       await store.saveAttempt(key, { ...attempt, order });
       return 0;
     } catch (error) {
@@ -110,22 +121,36 @@ export class CertificateIssuer {
   }
 
   async #continue(task: IssuerTask, open: ContinuedOrder): Promise<number> {
-    const { attempt, order } = open;
+    const { key, store } = task;
+    const { attempt } = open;
+    let { order } = open;
     const { clock } = this.#context;
-    await task.store.publishChallenges();
-    const ageMs = clock.wallMs() - attempt.startedMs;
+    // The order's time begins again after a wait that the authority has asked for.
+    const ageMs = clock.wallMs() - (attempt.limitedUntilMs ?? attempt.startedMs);
     try {
       const certificate = await advanceOrder(await this.#openSession(task), order, {
         hosts: task.wanted.hosts,
-        save: (changed) => task.store.saveAttempt(task.key, { ...attempt, order: changed }),
+        save: async (changed) => {
+          order = changed;
+          await store.saveAttempt(key, { ...attempt, order });
+          await store.publishChallenges();
+        },
       });
       if (certificate && (await this.#storeCertificate(task, open, certificate))) return 0;
       if (!certificate && ageMs > ORDER_MS_MAX)
         throw new AcmeError("the authority did not finish the order in 15 minutes");
     } catch (error) {
       if (!(error instanceof AcmeError)) throw error;
-      if (!error.isTransient || ageMs > ORDER_MS_MAX) return this.#fail(task, attempt, error);
-      this.#events.report(task.wanted, ACME_REASONS.failed, `${error.message}; retrying`);
+      const { message: problem, retryAtMs: limitedUntilMs } = error;
+      if (limitedUntilMs !== undefined && clock.wallMs() - attempt.startedMs < POSTPONE_MS_MAX) {
+        await store.saveAttempt(key, { ...attempt, order, problem, limitedUntilMs });
+        return 0;
+      }
+      const isMissing = error.status === 404;
+      if (!(error.isTransient || isMissing) || ageMs > ORDER_MS_MAX)
+        return this.#fail(task, attempt, error);
+      if (!isMissing || ageMs > REPLICATION_MS_MAX)
+        this.#events.report(task.wanted, ACME_REASONS.failed, `${problem}; retrying`);
     }
     const pollAtMs = clock.wallMs() + Math.min(Math.max(ageMs / 10, POLL_MS.min), POLL_MS.max);
     this.#pollsAtMs.set(order.url, pollAtMs);

@@ -1,5 +1,5 @@
 /** Decides the next step for one certificate. Pure. */
-import { readIssuedCertificate } from "@sagong/api/extensions";
+import { type IssuedCertificate, readIssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { backoffMs, type BackoffPolicy, hashText } from "@sagong/base";
 import { findReachedLimit, newPastOrder, type PastOrder } from "./order-limits.js";
@@ -42,9 +42,15 @@ export interface CertificateFacts {
 export type CertificateStep =
   /** The secret belongs to someone else. */
   | { readonly type: "leave" }
-  | { readonly type: "keep"; readonly untilMs: number }
+  | { readonly type: "keep"; readonly secret: Secret; readonly issued: IssuedCertificate }
   | { readonly type: "wait"; readonly untilMs: number; readonly why: string }
-  | { readonly type: "order"; readonly attempt: Attempt; readonly entry: PastOrder }
+  | {
+      readonly type: "order";
+      readonly attempt: Attempt;
+      readonly entry: PastOrder;
+      /** Holds the same authority's certificate for some of the hosts. */
+      readonly replaced: Secret | undefined;
+    }
   | { readonly type: "continue"; readonly attempt: Attempt; readonly order: OpenOrder };
 
 /** Four orders in the first hour. Let's Encrypt never pauses a host that fails once a day. */
@@ -58,10 +64,13 @@ export function planCertificate(
   if (secret && !issued) return { type: "leave" };
   const isComplete =
     issued?.server === server && wanted.hosts.every((host) => issued.hosts.includes(host));
-  if (isComplete && nowMs < issued.renewAtMs) return { type: "keep", untilMs: issued.renewAtMs };
+  if (secret && isComplete && nowMs < issued.renewAtMs) return { type: "keep", secret, issued };
   const input = hashText(JSON.stringify([server, wanted.hosts, wanted.retry]));
   const attempt = known?.input === input ? known : undefined;
-  if (attempt?.order) return { type: "continue", attempt, order: attempt.order };
+  if (attempt?.order) {
+    const { order, limitedUntilMs: untilMs = 0, problem: why = "" } = attempt;
+    return untilMs > nowMs ? { type: "wait", untilMs, why } : { type: "continue", attempt, order };
+  }
   const isRenewal = isComplete && issued.hosts.length === wanted.hosts.length;
   const entry = newPastOrder(wanted, { atMs: nowMs, server, isRenewal });
   const limit = findReachedLimit(entry, history);
@@ -76,7 +85,14 @@ export function planCertificate(
   }
   const tries = (attempt?.tries ?? 0) + 1;
   const retryAtMs = nowMs + backoffMs(RETRY, tries);
-  return { type: "order", attempt: { input, server, tries, startedMs: nowMs, retryAtMs }, entry };
+  const isReplacement =
+    issued?.server === server && wanted.hosts.some((host) => issued.hosts.includes(host));
+  return {
+    type: "order",
+    attempt: { input, server, tries, startedMs: nowMs, retryAtMs },
+    entry,
+    replaced: isReplacement ? secret : undefined,
+  };
 }
 
 /**

@@ -134,6 +134,15 @@ export function subjectKeyId(certificate: X509Certificate): Uint8Array | undefin
   return extensionOf(certificate, SUBJECT_KEY_ID)?.octetString().value;
 }
 
+/** The certificate's ID in ACME (RFC 9773, 4.1); undefined without an authority key identifier. */
+export function renewalIdOf(certificate: X509Certificate): string | undefined {
+  const fields = extensionOf(certificate, AUTHORITY_KEY_ID)?.sequence().elements;
+  const keyId = fields?.find(({ tag }) => tag === 0);
+  if (!keyId) return undefined;
+  const serial = contentOf(certificate).at(1);
+  return [keyId, serial].map((one) => Buffer.from(one.contents()).toString("base64url")).join(".");
+}
+
 /** The content of an extension; undefined if the certificate does not have it. */
 export function extensionOf(certificate: X509Certificate, id: string): ASN1Value | undefined {
   const last = contentOf(certificate).elements.at(-1);
@@ -152,6 +161,7 @@ function contentOf({ raw }: X509Certificate): ASN1Sequence {
 
 const EXTENSIONS = 3;
 const SUBJECT_KEY_ID = "2.5.29.14";
+const AUTHORITY_KEY_ID = "2.5.29.35";
 const VERSION_3 = 2n;
 const SERIAL_BYTES = 16;
 
@@ -170,7 +180,7 @@ function extensions(content: CertificateContent, issuer: Issuer): ASN1Encodable[
   return [
     extension(SUBJECT_KEY_ID, new ASN1OctetString(content.keyId ?? keyIdentifier(publicKey))),
     ...(issuer.keyId
-      ? [extension("2.5.29.35", sequence(encodeTagged(0, issuer.keyId, ASN1Form.Primitive)))]
+      ? [extension(AUTHORITY_KEY_ID, sequence(encodeTagged(0, issuer.keyId, ASN1Form.Primitive)))]
       : []),
     extension("2.5.29.19", sequence(...(isAuthority ? [new ASN1Boolean(true)] : [])), true),
     ...(used.length > 0 ? [extension("2.5.29.15", bitString(used), true)] : []),

@@ -4,6 +4,7 @@ export {
   type Issuer,
   keyIdentifier,
   type KeyUsages,
+  renewalIdOf,
   type Subject,
   subjectKeyId,
   subjectName,

@@ -14,6 +14,7 @@ const PREFIX = "acme.sagong.dev/";
 export const ACME_REASONS = {
   ordered: "CertificateOrdered",
   issued: "CertificateIssued",
+  early: "CertificateRenewsEarly",
   failed: "CertificateFailed",
   refused: "CertificateRefused",
   foreign: "CertificateNotManaged",
