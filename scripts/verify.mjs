@@ -28,6 +28,7 @@ await runNamedScript("verify", {
   conformance: "Kubernetes' own conformance tests (Linux, root)",
   matrix: "one scenario on many kinds of machines (Linux, root)",
   "matrix-vm": "the same scenario in a virtual machine with systemd (Debian, root)",
+  arm64: "the store and a cluster on arm64, under qemu-user (Debian, root)",
   "in-container": "sagong start and sagong dev with --in podman (Linux, root)",
   deploy:
     "sagong deploy to three servers, with load, failed releases and lost servers (Debian, root)",

@@ -32,7 +32,8 @@ export interface SagongProgram {
 }
 
 const OF_THE_CLONE: SagongProgram = {
-  command: [process.execPath, SAGONG],
+  // `npm run verify -- arm64` sets the variable.
+  command: [process.env["TEST_CLUSTER_NODE"] ?? process.execPath, SAGONG],
   cwd: process.cwd(),
   env: {},
   isGroup: false,
