@@ -1,17 +1,25 @@
 /** Machines with `--service` and `--firewall`, under systemd 247, 252 and 257. The steps build on each other. */
-import { findOwnProgram, inspectNode, writeArchive } from "@sagong/orchestrator/archive";
+import { inspectNode, writeArchive } from "@sagong/orchestrator/archive";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { repositoryRoot } from "../support/repository-root.js";
 import { retryUntil } from "../support/until.js";
 import { hasSites, openSite, type Site } from "./support/site.js";
 import type { TestServer } from "./support/test-server.js";
 
 const WAIT_MS = 120_000;
 const SAGONG = "cd /srv && sagong";
+const BUNDLE = {
+  packageDir: repositoryRoot(),
+  codeDir: `${repositoryRoot()}/node_modules/.cache/sagong`,
+  entry: "program.js",
+};
 const INSTALL = `apt-get update && apt-get install --yes --no-install-recommends attr conntrack containernetworking-plugins iproute2 iptables libatomic1 nftables runc wireguard-tools
 command -v wireguard-go || apt-get install --yes --no-install-recommends wireguard-go
-sh /opt/install.sh && mkdir /opt/image && cd /opt/image &&
-cp --parents /usr/bin/perl $(ldd /usr/bin/perl | grep -o '/[^ ]*') . &&
-printf 'FROM scratch\\nCOPY . /\\n' >Dockerfile && sagong image build -t web:1 .`;
+set -e; cd /opt; sh install.sh
+tar -chf layer.tar /usr/bin/perl $(ldd /usr/bin/perl | grep -o '/[^ ]*')
+printf '{"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["sha256:%.64s"]}}' $(dpkg --print-architecture) "$(sha256sum layer.tar)" >config.json
+echo '[{"Config":"config.json","RepoTags":["web:1"],"Layers":["layer.tar"]}]' >manifest.json
+tar -c manifest.json config.json layer.tar | sagong image load`;
 /** Accepts connections at port 8080, and notes its start and its orderly end. */
 const PROGRAM = `sub note { open F, ">>/notes/pod"; print F "@_ "; close F }
 $SIG{TERM} = sub { note "end"; exit }; note "start";
@@ -57,11 +65,14 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
     site = await openSite({ names: ["a", "b", "c", "worker"], versions: { b: 11, c: 13 } });
     all = Object.values(site.servers);
     const node = inspectNode(process.execPath);
-    await writeArchive({ node, program: findOwnProgram(), folder: site.project, isQuick: true });
+    await writeArchive({ node, program: BUNDLE, folder: site.project, isQuick: true });
     for (const { name } of all)
-      await site.laptop.runOrThrow(`tar -cC ${site.project} . | ssh root@${name} tar -xC /opt`, {
-        env: site.env,
-      });
+      await site.laptop.runOrThrow(
+        `tar -cC ${site.project} . | ssh root@${name} 'mkdir -p /opt /srv && tar -xC /opt'`,
+        {
+          env: site.env,
+        },
+      );
     await onAll(INSTALL);
   }, 900_000); // The first use builds the servers' roots.
   afterAll(() => site.close());
@@ -99,6 +110,16 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
   it("ends pods at a shutdown, and finds its peers after all have rebooted", async () => {
     await Promise.all(all.map((server) => server.reboot()));
     for (const server of all) await waitFor(server, "grep -x 'start end start ' /opt/pod");
+  });
+
+  it("learns of a leader that joined while it was off", async () => {
+    const { a, b, c } = site.servers;
+    await c.runOrThrow("systemctl stop sagong");
+    await waitFor(a, `${SAGONG} kv endpoint health`);
+    const isLeader = (await admin("kv endpoint status")).includes("true");
+    const peers = JSON.stringify({ members: [(isLeader ? b : a).address], nodes: [], pods: [] });
+    await c.runOrThrow(`cd /srv/.sagong && echo '${peers}' >peers.json && rm servers.json`);
+    await c.runOrThrow("sagong upgrade --service");
   });
 
   it("makes a removed node a stranger", async () => {

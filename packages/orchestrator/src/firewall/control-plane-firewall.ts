@@ -3,12 +3,7 @@ import { ClusterService, type EtcdClient, MemberListRequest } from "@sagong/kv/c
 import type { ClusterLayout } from "../layout/layout.js";
 import { hostOfUrl, urlOf } from "../layout/machine-layout.js";
 import { CLIENT_PORT, portsOf, STORE_METRICS_PORT } from "../layout/ports.js";
-import {
-  connectStoreAdmin,
-  type StoreAccess,
-  withStoreAdmin,
-} from "../layout/store-administrator.js";
-import type { BackgroundService } from "../run/running-cluster.js";
+import { type StoreAccess, withStoreAdmin } from "../layout/store-administrator.js";
 import { Firewall, type FirewallDependencies } from "./firewall.js";
 
 const ANSWER_MS = 2_000;
@@ -18,15 +13,12 @@ export async function startControlPlaneFirewall(
   layout: ClusterLayout,
   servers: readonly string[],
   dependencies: FirewallDependencies,
-): Promise<BackgroundService | undefined> {
+): Promise<Firewall | undefined> {
   if (!layout.protection?.firewall) return undefined;
   const access = { storePkiDir: layout.storePkiDir, clock: dependencies.clock };
-  const own = connectStoreAdmin(
-    layout.members.map(({ secureClientUrl }) => secureClientUrl),
-    access,
-  );
+  const endpoints = layout.members.map(({ secureClientUrl }) => secureClientUrl);
   const peerUrls = layout.initialCluster.split(",").map((pair) => pair.replace(/^[^=]*=/, ""));
-  const firewall = await Firewall.start(
+  return Firewall.start(
     {
       ...layout,
       nodeName: layout.machine ?? "",
@@ -42,10 +34,11 @@ export async function startControlPlaneFirewall(
     },
     {
       ...dependencies,
-      listMembers: (known, signal) => listMembers(own, known, { ...access, signal }),
+      // Each call connects again, because certificates are renewed.
+      listMembers: (known, signal) =>
+        withStoreAdmin(endpoints, access, (own) => listMembers(own, known, { ...access, signal })),
     },
   );
-  return { close: () => firewall.close().then(() => own.close()) };
 }
 
 /**

@@ -24,6 +24,15 @@ const mountLine = (folder: string, rest: string): string =>
   `30 23 0:26 / ${join(root, folder).replaceAll(" ", String.raw`\040`)} rw,nosuid shared:9 - ${rest}\n`;
 
 describe("makeTopGroup()", () => {
+  it("creates a cgroup v2 group beside the machine's service, so that systemd can restart it", () => {
+    const own = "system.slice/sagong.service/components";
+    for (const group of ["", "system.slice", "system.slice/pods", own])
+      writeCgroupFiles({ [`unified/${group}/cgroup.controllers`]: "cpu memory\n" });
+    const facts = { mounts: mountLine("unified", "cgroup2 cgroup2 rw"), own: `0::/${own}\n` };
+    const folders = [join(root, "unified/system.slice/pods")];
+    expect(makeTopGroup(facts, "pods")).toMatchObject({ group: { folders } });
+  });
+
   it("creates a cgroup v2 group below the agent's cgroup, with v2 file names and units", () => {
     const own = "unified/user.slice/agent.scope";
     writeCgroupFiles({
