@@ -1,3 +1,4 @@
+/** Installs packages and Sagong on servers, and starts nothing. */
 import { basename } from "node:path";
 import { throwAll } from "@sagong/client/session";
 import type { InspectedServer } from "./plan-servers.js";

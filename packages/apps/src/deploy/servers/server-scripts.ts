@@ -18,7 +18,7 @@ const PROGRAM_DIR = "/usr/local/lib/sagong/current";
 const READY_SECONDS = 300;
 const APT_LOCK_SECONDS = 300;
 /** Includes the time in which a firewall admits a new server. */
-const CONNECT_MS = 12_000;
+const CONNECT_MS = 20_000;
 const DATAGRAMS_MS = 15_000;
 
 /** Debian package → a test whether the server has its content. */
