@@ -45,6 +45,10 @@ it("moduleToScript() supports re-exports", () => {
   expect(exports).toEqual({ name: "n of ./other.js", t: "t" });
 });
 
+it("moduleToScript() supports an import without names", () => {
+  expect(moduleToScript('import "node:crypto";\n')).toContain('$require("node:crypto");');
+});
+
 it("moduleToScript() rejects an unsupported import", () => {
   expect(() => moduleToScript('import a, { b } from "./c.js";\n')).toThrow(
     'expected an import on one line, got: import a, { b } from "./c.js";',

@@ -35,6 +35,9 @@ function rewriteImportExpression(match: string): string {
 }
 
 function importToRequire(line: string): string {
+  // The bundler leaves such an import if it has removed all uses of a module of Node.js.
+  const [, bare] = /^import ("[^"]+");$/.exec(line) ?? [];
+  if (bare !== undefined) return `$require(${bare});`;
   const [, namespace, whole, names = "", source] = IMPORT.exec(line) ?? [];
   if (source === undefined) throw new Error(`expected an import on one line, got: ${line}`);
   // The bundler's short names include `as` itself, so each name is rewritten on its own.
