@@ -24,7 +24,7 @@ import {
   selectProject,
   withTarget,
 } from "./deployed-project.js";
-import { findAuthor } from "./find-author.js";
+import { findAuthor } from "../../project/find-author.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";

@@ -3,7 +3,7 @@ import { withSignal } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { TIMEOUT_MS } from "../../project/project-apps.js";
 import { knownTarget, type ReleaseFlags, withTarget } from "./deployed-project.js";
-import { findAuthor } from "./find-author.js";
+import { findAuthor } from "../../project/find-author.js";
 import { offerRelease } from "./offer-release.js";
 import { nextNumber, type Release, rollbackTarget } from "./release.js";
 import { listReleases } from "./release-store.js";

@@ -20,7 +20,7 @@ import {
 } from "@sagong/client/session";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { explainStoppedCluster } from "../../project/stopped-cluster.js";
-import { findAuthor } from "../release/find-author.js";
+import { findAuthor } from "../../project/find-author.js";
 import { withReinstalled, withReplacement } from "./lost-servers.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
 import { type ApiTunnel, openApiTunnel } from "./open-api-tunnel.js";
