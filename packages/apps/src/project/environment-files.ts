@@ -41,13 +41,12 @@ function withOwnDotenv(files: SourceFiles, name: string): SourceFiles {
     if (files.kindOf(path) !== "file") return path;
     throw new ImportError(`${own} is missing: ${name} does not use the values of .env`);
   };
-  const { accessOf } = files;
   return {
     ...files,
     kindOf: (path) => files.kindOf(redirect(path)),
     text: (path) => files.text(redirect(path)),
     bytes: (path) => files.bytes(redirect(path)),
-    accessOf: (path) => accessOf?.(redirect(path)),
+    accessOf: (path) => files.accessOf?.(redirect(path)),
   };
 }
 

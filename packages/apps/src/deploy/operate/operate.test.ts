@@ -15,7 +15,7 @@ import { offerRelease } from "../release/offer-release.js";
 import { currentRelease, nextNumber, type Release } from "../release/release.js";
 import { configVersions, normalizeObjects } from "../release/release-content.js";
 import { listReleases } from "../release/release-store.js";
-import { checkEnvironment } from "./check-environment.js";
+import { checkEnvironment } from "../release/check-environment.js";
 import { controlServices } from "./control-services.js";
 import { listServices } from "./list-services.js";
 import type { ControlRequest } from "./plan-control.js";

@@ -13,9 +13,9 @@ import { hasImage } from "../images/has-image.js";
 import { keepImages } from "../images/keep-images.js";
 import { planReceivers } from "../images/plan-receivers.js";
 import { listNodes } from "../images/send-images.js";
-import { checkEnvironment } from "../operate/check-environment.js";
 import { checkTarget, type Target } from "../servers/open-target.js";
 import { planAcme } from "./acme-plan.js";
+import { checkEnvironment } from "./check-environment.js";
 import { webhookWarnings } from "./check-webhook.js";
 import {
   loadDeployedProject,

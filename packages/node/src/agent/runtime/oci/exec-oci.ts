@@ -127,16 +127,16 @@ interface OtherUser extends ProcessUser {
 function findUser(text: string, layers: readonly string[]): OtherUser {
   const files = readUserFiles(layers);
   const user = imageUser(text, undefined, files);
-  // As in Docker, an explicit group replaces the user's other groups.
+  // An explicit group replaces the user's other groups, as in Docker.
   return { ...user, ...(text.includes(":") ? { groups: [user.gid] } : {}), passwd: files.passwd };
 }
 
 /** HOME follows the user, unless the container sets another one. */
-function withUser(process: ProcessSpec, { uid, gid, groups, passwd }: OtherUser): ProcessSpec {
+function withUser(spec: ProcessSpec, { uid, gid, groups, passwd }: OtherUser): ProcessSpec {
   const home = (id: number): string => `HOME=${homeOf(id, passwd)}`;
-  const own = home(process.user.uid);
-  const env = process.env.map((one) => (one === own ? home(uid) : one));
-  return { ...process, env, user: { ...process.user, uid, gid, additionalGids: groups } };
+  const own = home(spec.user.uid);
+  const env = spec.env.map((one) => (one === own ? home(uid) : one));
+  return { ...spec, env, user: { ...spec.user, uid, gid, additionalGids: groups } };
 }
 
 /** Kills the command and all processes that it has started. */

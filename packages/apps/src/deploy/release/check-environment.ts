@@ -2,14 +2,10 @@
 import { isApiError, type KubeObject } from "@sagong/api";
 import { CommandError, type Session } from "@sagong/client/session";
 import { ImportError } from "@sagong/compose";
-import {
-  type DeployedProjectFlags,
-  loadDeployedProject,
-  namespaceOf,
-} from "../release/deployed-project.js";
-import { currentRelease, type Release } from "../release/release.js";
-import { normalizeObjects } from "../release/release-content.js";
-import { listReleases } from "../release/release-store.js";
+import { type DeployedProjectFlags, loadDeployedProject, namespaceOf } from "./deployed-project.js";
+import { currentRelease, type Release } from "./release.js";
+import { normalizeObjects } from "./release-content.js";
+import { listReleases } from "./release-store.js";
 import { findConflicts, findSharedSecrets } from "./compare-environments.js";
 
 /** Rejects with `CommandError` after a conflict. Resolves with the warnings for the plan. */
