@@ -1,8 +1,9 @@
 /** Writes one JSON object that Slack, Mattermost and Discord all understand. Pure. */
+import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { escapeText } from "@sagong/base";
 import { explanationText } from "../text/explanation-text.js";
-import { maskSecrets } from "./mask-secrets.js";
+import { maskSecrets } from "../text/mask-secrets.js";
 import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
 
 const TITLES: Readonly<Record<Problem["kind"], string>> = {
@@ -24,8 +25,12 @@ export function messageOf(
   namespace: string,
   secrets: readonly Secret[],
 ): string {
+  const values = secrets
+    .filter(({ type }) => type !== RELEASE)
+    .flatMap(({ data = {} }) => Object.values(data))
+    .map((value) => Buffer.from(value, "base64").toString());
   const explanation = explanationText(answer, { nodes: false }).slice(0, MASKED_LENGTH_MAX);
-  const cause = withoutMarkup(escapeText(maskSecrets(explanation, secrets))).trimEnd();
+  const cause = withoutMarkup(escapeText(maskSecrets(explanation, values))).trimEnd();
   const text = [`${namespace}: ${TITLES[kind]}`, FENCE, shorten(cause), FENCE].join("\n");
   // Slack and Mattermost read `text`. Discord reads the last two fields.
   return JSON.stringify({

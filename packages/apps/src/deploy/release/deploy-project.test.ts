@@ -73,6 +73,12 @@ it("deploy() warns that a renamed volume is empty, but not on the way back", asy
   expect(await release("volumes", { db: db("data") })).not.toContain("empty volume");
 });
 
+it("explainFailure() hides a password that is only a part of a secret", async () => {
+  const error = new Error("wrong password hunter2");
+  const { reason } = await explainFailure(cluster.session("failure"), error, ["pg://a:hunter2@db"]);
+  expect(reason).toContain("wrong password ***");
+});
+
 it("explainFailure() shortens digests", async () => {
   const error = new CommandError(`cannot pull web${DIGEST}`);
   const { reason } = await explainFailure(cluster.session("failure"), error, []);

@@ -6,7 +6,7 @@ import { errorText } from "@sagong/base";
 import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, errorLine, type Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
-import { explanationText } from "@sagong/insight/text";
+import { explanationText, maskSecrets } from "@sagong/insight/text";
 import { withoutHelp } from "@sagong/insight/why";
 import { useComposeFieldNames } from "../../project/compose-fields.js";
 import { objectName, podTemplateOf } from "../../project/object-kinds.js";
@@ -47,7 +47,7 @@ export async function explainFailure(
   }
   const [reason = "", ...details] = lines
     .slice(0, LINES_MAX)
-    .map((line) => secrets.reduce((text, secret) => text.replaceAll(secret, "***"), line))
+    .map((line) => maskSecrets(line, secrets))
     .map((line) => line.replaceAll(/(@sha256:[a-f\d]{12})[a-f\d]{52}/g, "$1"))
     .map((line) => line.slice(0, LINE_LENGTH_MAX));
   return { reason, details };

@@ -1,6 +1,4 @@
 /** Hides the values of Secrets in a text that quotes logs. Pure. */
-import { RELEASE } from "@sagong/api/extensions";
-import type { Secret } from "@sagong/api/gen/core-v1";
 
 /** Shorter values, such as `1` and `on`, occur in every text. */
 const VALUE_LENGTH_MIN = 4;
@@ -9,11 +7,8 @@ const PARTS = [/[^\r\n]+/g, /[^\s:@/=&?,;"'\\]{8,}/g, /(?<==)[^\s&;"']+/g, /(?<=
 /** A quoted line may be cut in the middle of a value, so its beginning is enough. */
 const PREFIX_LENGTH = 12;
 
-export function maskSecrets(text: string, secrets: readonly Secret[]): string {
-  const parts = secrets
-    .filter(({ type }) => type !== RELEASE)
-    .flatMap(({ data = {} }) => Object.values(data))
-    .map((value) => Buffer.from(value, "base64").toString())
+export function maskSecrets(text: string, values: readonly string[]): string {
+  const parts = values
     .flatMap((value) => PARTS.flatMap((form) => value.match(form) ?? []))
     .map((part) => part.trim())
     .filter((part) => part.length >= VALUE_LENGTH_MIN);
