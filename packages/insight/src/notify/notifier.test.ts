@@ -68,7 +68,7 @@ async function openShop() {
     sent.push(body);
     return world.error;
   };
-  const { json } = ApiCalls.prototype;
+  const json = Reflect.get(ApiCalls.prototype, "json");
   const stats = vi.spyOn(ApiCalls.prototype, "json");
   stats.mockImplementation(async function (this: ApiCalls, request) {
     if (!request.path.includes("/proxy/")) return json.call(this, request);
