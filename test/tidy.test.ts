@@ -67,6 +67,10 @@ const PLATFORM_FILES: readonly { readonly path: RegExp; readonly why: string }[]
     why: "the library's entry points, which programs call without an environment",
   },
   { path: /^packages\/cli\/src\/envtest\/script-texts\.ts$/, why: "the text of another program" },
+  {
+    path: /^packages\/apps\/src\/deploy\/servers\/(?:prove-path|server-scripts)\.ts$/,
+    why: "the texts of programs that run on servers",
+  },
   { path: /^packages\/console\/src\/page\/clock\.ts$/, why: "the browser's clock" },
   {
     path: /^packages\/orchestrator\/src\/run\/supervisor\.ts$/,
