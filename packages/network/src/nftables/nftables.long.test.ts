@@ -150,6 +150,11 @@ describe.skipIf(!canCreateNetworkNamespaces())("Nftables", () => {
 });
 
 describe("Nftables without nft", () => {
+  it("run() passes its text unchanged to a program that opens /dev/stdin, as nft 0.9.8 does", async () => {
+    const text = "$HOME `id` \\\nEND\n".repeat(10_000);
+    expect(await new Nftables({ command: ["sh", "-c", "cat /dev/stdin"] }).run(text)).toBe(text);
+  });
+
   it("run() says what to install", async () => {
     const missing = new Nftables({ command: ["/nowhere/nft"] });
     await expect(missing.run("list tables")).rejects.toMatchObject({

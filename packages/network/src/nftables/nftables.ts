@@ -3,7 +3,7 @@
  * is applied completely or not at all. Transactions are executed in the order of the calls.
  */
 import { spawn } from "node:child_process";
-import { hasCode, Mutex } from "@sagong/base";
+import { Mutex } from "@sagong/base";
 import { envWithToolPath } from "@sagong/base/real";
 import { NftSession } from "./nft-session.js";
 
@@ -20,6 +20,15 @@ const LINE_SHOWN_MAX = 300;
  * length, `nft -i` is as slow as starting a new process.
  */
 const SMALL_LENGTH_MAX = 64 * 1024;
+
+/**
+ * Passes standard input on as a pipe or a file. Node gives its children a socket, which several
+ * versions of nft cannot read as /dev/stdin.
+ */
+const PASS_INPUT = 'text=$(command -p cat) && exec "$@" <<END\n$text\nEND';
+/** The shell's exit codes for a program that it cannot start. */
+const EXIT_NOT_EXECUTABLE = 126;
+const EXIT_NOT_FOUND = 127;
 
 export interface NftablesOptions {
   /** Program with its first arguments. Tests add a command that enters a network namespace. */
@@ -104,7 +113,7 @@ export class Nftables {
   #run(transaction: string): Promise<string> {
     return new Promise((resolve, reject) => {
       const [program = "", ...args] = this.#command;
-      const child = spawn(program, [...args, "-f", "-"], {
+      const child = spawn("/bin/sh", ["-c", PASS_INPUT, "sh", program, ...args, "-f", "-"], {
         stdio: ["pipe", "pipe", "pipe"],
         env: envWithToolPath(),
         timeout: TIMEOUT_MS,
@@ -116,9 +125,11 @@ export class Nftables {
       child.stderr.setEncoding("utf8").on("data", (text: string) => {
         errors = (errors + text).slice(0, ERRORS_BYTES_MAX);
       });
-      child.once("error", (error) => reject(toSpawnError(program, error)));
+      child.once("error", (error) => reject(toSpawnError(program, error.message)));
       child.once("close", (code, signal) => {
         if (code === 0) resolve(output.join(""));
+        else if (code === EXIT_NOT_FOUND || code === EXIT_NOT_EXECUTABLE)
+          reject(toSpawnError(program, errors.trim(), code));
         else reject(toTransactionError(transaction, errors || `it ended with ${code ?? signal}`));
       });
       child.stdin.on("error", () => undefined); // Ended early; its exit code tells why.
@@ -127,13 +138,13 @@ export class Nftables {
   }
 }
 
-function toSpawnError(program: string, error: Error): NftablesError {
-  if (hasCode(error, "ENOENT"))
+function toSpawnError(program: string, message: string, code?: number): NftablesError {
+  if (code === EXIT_NOT_FOUND)
     return new NftablesError(
       "missing",
       `Cannot run ${program}: there is no such program, expected the package nftables to be installed`,
     );
-  return new NftablesError("forbidden", `Cannot run ${program}: ${error.message}`);
+  return new NftablesError("forbidden", `Cannot run ${program}: ${message}`);
 }
 
 /**

@@ -12,7 +12,7 @@ import { findExecutable, toolFolders } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import { runTool } from "@sagong/network/nftables";
+import { Nftables } from "@sagong/network/nftables";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { enableBridgeFilter } from "./bridged-packets.js";
 import { findFirewallBlocks } from "./find-firewall-blocks.js";
@@ -182,7 +182,7 @@ export class NodeNetwork {
       encryptedRanges: [...this.#encryptedRanges],
       wireguard: this.#wireguard.name,
     };
-    await runTool("nft", ["-f", "-"], masqueradeRules(rules) + tunnelRules(rules));
+    await new Nftables().run(masqueradeRules(rules) + tunnelRules(rules));
     await this.#routes.set(plan.routes, address);
     return plan.routes.length > 0 ? "cluster" : "node";
   }

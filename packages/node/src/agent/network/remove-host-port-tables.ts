@@ -2,7 +2,7 @@
  * Cleans up after the CNI plug-in `portmap` once the last pod with a host port is gone. The plug-in
  * leaves chains in the iptables table `nat`, which other programs may also use.
  */
-import { runTool } from "@sagong/network/nftables";
+import { Nftables, runTool } from "@sagong/network/nftables";
 
 const FAMILIES = ["ip", "ip6"] as const;
 /** The chain that holds one jump per pod, each to that pod's own chain. */
@@ -40,7 +40,7 @@ export async function removeHostPortTables(entrance: readonly string[] = []): Pr
     // If another cluster's pod has taken a host port in the meantime, the kernel refuses the first
     // line. The whole transaction then fails.
     const removal = `delete chain ${table} ${MARK_CHAIN}\ndelete table ${table}\n`;
-    await runTool(program, [...args, "-f", "-"], removal);
+    await new Nftables({ command: [program, ...args] }).run(removal);
   }
 }
 

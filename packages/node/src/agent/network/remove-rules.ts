@@ -1,6 +1,6 @@
 /** Removes this node's rules from the machine's packet filter when the agent closes. */
 import { errorText, type Logger } from "@sagong/base";
-import { runTool } from "@sagong/network/nftables";
+import { Nftables } from "@sagong/network/nftables";
 import { tableRemovalCommands } from "./masquerade.js";
 import { removeHostPortTables } from "./remove-host-port-tables.js";
 
@@ -18,9 +18,10 @@ export async function removeRules(
   { table, entrance = [] }: RemoveRulesOptions,
   logger: Logger,
 ): Promise<void> {
-  const [program, ...args] = [...entrance, "nft"];
   try {
-    await runTool(program, [...args, "-f", "-"], tableRemovalCommands(table).join("\n"));
+    await new Nftables({ command: [...entrance, "nft"] }).run(
+      tableRemovalCommands(table).join("\n"),
+    );
     await removeHostPortTables(entrance);
   } catch (error) {
     logger.warn("network rules of pods were not removed", { error: errorText(error) });
