@@ -59,7 +59,7 @@ export interface NodeNetworkDependencies {
 
 const RESYNC_MS = 30_000;
 const KEY = "network";
-/** How often to check that wireguard-go still runs. */
+/** Interval of the check that wireguard-go still runs. */
 const DEVICE_CHECK_MS = 500;
 const DEVICE_KEY = "device";
 
