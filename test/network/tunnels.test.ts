@@ -55,7 +55,7 @@ describe.skipIf(!hasMachines() || !kubectlPath || !findTool("wg"))("tunnels betw
   let b: Machine;
 
   function start(name: string, machine: Machine, line: string): void {
-    const [program = "", ...words] = [...machine.prefix, process.execPath, SAGONG];
+    const [program, ...words] = [...machine.prefix, process.execPath, SAGONG];
     daemons.set(name, spawnDaemon(program, [...words, ...line.trim().split(/\s+/)]));
   }
 
