@@ -36,7 +36,7 @@ const NAMESPACE = "sagong-path";
 const PORT = 7;
 const ECHO_BYTES = 64 * 1024;
 /** The nodes may still be setting their routes, and WireGuard repeats a handshake after 5 s. */
-const TIMEOUT_MS = 30_000;
+const TIMEOUT_SECONDS = 30;
 const RETRY_MS = 200;
 
 const READ_PLUGIN = `const { plugins, ...list } = JSON.parse(fs.readFileSync(0));
@@ -46,6 +46,7 @@ const FUNCTIONS = `${COMMON}export CNI_PATH=/opt/cni/bin:/usr/lib/cni:/usr/libex
 export CNI_CONTAINERID=${NAMESPACE} CNI_NETNS=/run/netns/${NAMESPACE} CNI_IFNAME=eth0
 PATH=/usr/local/lib/sagong/current:$PATH
 in_pod() { nsenter --net=$CNI_NETNS "$@"; }
+run_in_pod() { in_pod timeout ${TIMEOUT_SECONDS} node -e "$@" || [ $? = 124 ]; }
 cni() {
   list=$(ls "$data"/runtime/network/*.conflist "$data"/*/runtime/network/*.conflist 2>/dev/null | head -n 1)
   [ -n "$list" ] || { echo "its node has no pod network" >&2; exit 1; }
@@ -63,19 +64,19 @@ ip netns add ${NAMESPACE}
 cni ADD
 in_pod ip -oneline address show eth0 scope global`;
 
-const ECHO = `${FUNCTIONS}in_pod node -e '
-setTimeout(process.exit, ${TIMEOUT_MS});
-net.createServer((socket) => stream.pipeline(socket, socket, () => process.exit())).listen(${PORT});'`;
+const ECHO = `${FUNCTIONS}run_in_pod '
+const server = net.createServer({ allowHalfOpen: true }, (socket) => {
+  stream.pipeline(socket, socket, () => server.close());
+});
+server.listen(${PORT});'`;
 
 /** Prints `connected` and `echoed` as far as it gets, and then the route. */
 function sendScript(address: string): string {
-  return `${FUNCTIONS}in_pod node -e '
-setTimeout(process.exit, ${TIMEOUT_MS});
+  return `${FUNCTIONS}run_in_pod '
 (function send() {
   const socket = net.connect(${PORT}, process.argv[1], () => fs.writeSync(1, "\\nconnected\\n"));
-  socket.on("error", () => setTimeout(send, ${RETRY_MS})).on("end", () => {
+  socket.on("error", () => timers.setTimeout(send, ${RETRY_MS})).on("end", () => {
     if (socket.bytesRead === ${ECHO_BYTES}) fs.writeSync(1, "echoed\\n");
-    process.exit();
   });
   socket.resume().end(Buffer.alloc(${ECHO_BYTES}));
 })();' ${shellQuoted(address)}
