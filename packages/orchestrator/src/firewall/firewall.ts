@@ -51,7 +51,7 @@ export interface FirewallDependencies {
 
 const SYNC_MS = 1_000;
 const MEMBERS_MS = 2_000;
-/** How long a removed machine stays admitted. It must learn of its removal, and then stops. */
+/** A removed machine stays admitted for this time, so that it learns of its removal and stops. */
 const REMOVAL_GRACE_MS = 10_000;
 
 export async function removeFirewall(): Promise<void> {

@@ -1,4 +1,4 @@
-/** How systemd tells a restart of a machine's service from a stop. Pods survive a restart. */
+/** Distinguishes a restart of a machine's service from a stop. Pods survive a restart. */
 
 /** The unit sets this variable. Without it, SIGHUP means that the terminal was closed. */
 export const RESTART_VARIABLE = "SAGONG_RESTART_SIGNAL";
