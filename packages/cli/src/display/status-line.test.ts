@@ -98,6 +98,8 @@ it.each([
   ["dev up -d", true, "Starting the app"],
   ["dev logs -f", true, undefined],
   ["dev down", true, "Removing the app"],
+  ["deploy --yes", false, "Deploying"],
+  ["deploy --environment staging exec web ps", false, undefined],
   ["node remove b", true, "Removing the machine"],
 ])("the title of sagong %s", (line, isDaemon, title) => {
   const [name = "", ...args] = line.split(" ");

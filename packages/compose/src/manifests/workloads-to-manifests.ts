@@ -75,7 +75,7 @@ export function writeManifests(
     }
     const object = workloadObject(workload, { secretName, ownClaims });
     reportUnusedScaling(workload, object, remarks);
-    const services = servicesOf(workload, ownClaims.length > 0);
+    const services = object.kind === "CronJob" ? [] : servicesOf(workload, ownClaims.length > 0);
     return {
       name: workload.name,
       objects: [

@@ -15,6 +15,18 @@ const TITLES: ReadonlyMap<string, string | false> = new Map(
     cp: "Copying",
     delete: "Deleting",
     deploy: "Deploying",
+    "deploy ps": "Asking the cluster",
+    "deploy restart": "Restarting",
+    "deploy scale": "Scaling",
+    "deploy start": "Starting",
+    "deploy status": "Asking the cluster",
+    "deploy stop": "Stopping",
+    "deploy why": "Looking for causes",
+    // These come last, because a container's command may have one of the words above.
+    "deploy exec": false,
+    "deploy logs": false,
+    "deploy run": false,
+    "deploy tunnel": false,
     "dev down": "Removing the app",
     "dev ps": "Asking the cluster",
     "dev restart": "Restarting",
@@ -63,10 +75,10 @@ export function waitingTitle(
   args: readonly string[],
   isDaemon: boolean,
 ): string | undefined {
-  // Flags of `kv` may stand before its subcommand.
+  // Flags of `kv` and `deploy` may stand before the subcommand.
   const matches = (key: string): boolean =>
-    name === "kv"
-      ? key.startsWith("kv") && ` ${args.join(" ")} `.includes(`${key.slice(name.length)} `)
+    name === "kv" || name === "deploy"
+      ? key.startsWith(name) && ` ${args.join(" ")} `.includes(`${key.slice(name.length)} `)
       : `${[name, ...args].join(" ")} `.startsWith(`${key} `);
   const [, own] = [...TITLES].findLast(([key]) => matches(key)) ?? [];
   if (own !== undefined) return own || undefined;
