@@ -25,6 +25,8 @@ const DISPATCHED: Readonly<Record<string, readonly Candidate[]>> = {
   backup: [
     { value: "now", about: "back up the volumes of a deployed app" },
     { value: "list", about: "list the backups of its volumes" },
+    { value: "rehearse", about: "try a restore of its volumes, beside the app" },
+    { value: "restore-volumes", about: "restore its volumes" },
     { value: "restore", about: "restore its volumes" },
   ],
   node: [{ value: "remove", about: "remove a machine from the cluster" }],
