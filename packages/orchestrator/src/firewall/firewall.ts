@@ -3,9 +3,9 @@
  * program removes it. The table stays after `close()`, so that a restart opens nothing.
  */
 import { isDeepStrictEqual } from "node:util";
-import { NODES } from "@sagong/api";
+import { NODES, SERVICES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
-import type { Node } from "@sagong/api/gen/core-v1";
+import type { Node, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
@@ -49,6 +49,7 @@ export interface FirewallDependencies {
   readonly nftables?: Nftables;
 }
 
+const INGRESS = { namespace: "kube-system", fieldSelector: "metadata.name=sagong-ingress" };
 const SYNC_MS = 1_000;
 const MEMBERS_MS = 2_000;
 /** A removed machine stays admitted for this time, so that it learns of its removal and stops. */
@@ -63,6 +64,7 @@ export class Firewall {
   readonly #dependencies: FirewallDependencies;
   readonly #nftables: Nftables;
   readonly #nodes: Informer<Node>;
+  readonly #ingress: Informer<Service>;
   readonly #closing = new AbortController();
   readonly #loops: Promise<void>[] = [];
   readonly #admittedUntilMs = new Map<string, number>();
@@ -79,6 +81,7 @@ export class Firewall {
     const firewall = new Firewall(options, dependencies);
     await firewall.#apply();
     firewall.#nodes.start();
+    if (options.proxyMode === "userspace") firewall.#ingress.start();
     firewall.#loops.push(
       firewall.#repeat("update its rules", SYNC_MS, () => firewall.#sync()),
       firewall.#repeat("list the store's members", MEMBERS_MS, () => firewall.#readMembers()),
@@ -92,13 +95,14 @@ export class Firewall {
     this.#dependencies = dependencies;
     this.#nftables = dependencies.nftables ?? new Nftables();
     this.#nodes = new Informer({ resource: NODES, labelSelector: REAL_NODES }, dependencies);
+    this.#ingress = new Informer({ resource: SERVICES, ...INGRESS }, dependencies);
     this.#saved = readKnownPeers(dataDir, dependencies.logger);
     this.#peers = this.#saved ?? { members: firstPeers, nodes: firstPeers, pods: [podIps] };
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    await Promise.all([...this.#loops, this.#nodes.close()]);
+    await Promise.all([...this.#loops, this.#nodes.close(), this.#ingress.close()]);
   }
 
   /** Logs an error once for as long as it lasts. */
@@ -139,8 +143,13 @@ export class Firewall {
 
   async #apply(): Promise<void> {
     const { podIps = "", serviceIps } = this.#options;
+    const ingress = this.#ingress.list().flatMap(({ spec }) => spec?.ports ?? []);
+    const tcpPorts = [
+      ...this.#options.tcpPorts,
+      ...ingress.flatMap(({ nodePort }) => nodePort ?? []),
+    ];
     const rules = formatFirewallRules(
-      { ...this.#options, ranges: toRanges([podIps, serviceIps]) },
+      { ...this.#options, tcpPorts, ranges: toRanges([podIps, serviceIps]) },
       { machines: this.#renewAdmissions(), pods: toRanges(this.#peers.pods) },
     );
     const list = (): Promise<string> => this.#nftables.run(`list table ${FIREWALL_TABLE}\n`);
