@@ -1,5 +1,5 @@
-import { DEPLOYMENTS } from "@sagong/api";
-import { TEMPLATE_DIGEST } from "@sagong/api/extensions";
+import { DEPLOYMENTS, NAMESPACES } from "@sagong/api";
+import { KEPT_IMAGES, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { readLatestChanges } from "./latest-changes.js";
@@ -10,13 +10,21 @@ function released(image: string): object {
   return { metadata: { name: "web" }, spec: { template } };
 }
 
-it("names the field that a release has changed, and not its digest", async () => {
+it("names the field that a release has changed, and no digests", async () => {
   const versions = { before: released("one"), object: released("two") };
-  const changes = [{ resource: DEPLOYMENTS, name: "web", revision: 2, ...versions }];
+  const object = { metadata: { annotations: { [KEPT_IMAGES]: "sha256:a" } } };
+  const kept = {
+    resource: NAMESPACES,
+    name: "shop",
+    revision: 3,
+    before: { metadata: {} },
+    object,
+  };
+  const changes = [kept, { resource: DEPLOYMENTS, name: "web", revision: 2, ...versions }];
   // The list needs no other call.
   const calls = { json: async () => ({ changes }), list: async () => ({ items: [] }) };
   const session = { calls } as unknown as ObjectSession;
-  expect(await readLatestChanges(session, { namespace: "shop", limit: 1 })).toMatchObject([
+  expect(await readLatestChanges(session, { namespace: "shop", limit: 2 })).toMatchObject([
     { text: "spec.template.spec.containers[web].image: one → two" },
   ]);
 });

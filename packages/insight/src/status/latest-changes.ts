@@ -1,6 +1,7 @@
 /** The latest changes by people and programs, each in one line. */
 import { isApiError, qualifiedResource } from "@sagong/api";
 import {
+  KEPT_IMAGES,
   RELEASE_MANAGER,
   RELEASED_BY,
   SERVICE_REVISION,
@@ -31,6 +32,7 @@ export interface LatestChange {
 const MAX_TEXT_LENGTH = 48;
 /** Number of changes that are read if there are releases, each of which has several. */
 const RELEASE_CHANGES_MAX = 100;
+const KEPT_IMAGES_FIELD = `metadata.annotations.${KEPT_IMAGES}`;
 const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "CronJob"];
 /** Annotations that a release changes together with any other field of its pods. */
 const DIGESTS = [SERVICE_REVISION, TEMPLATE_DIGEST];
@@ -44,7 +46,8 @@ export async function readLatestChanges(
     const releases = await readReleases(session, query.namespace);
     const limit = releases.length > 0 ? RELEASE_CHANGES_MAX : query.limit;
     const { changes } = await readRecentChanges(session.calls, { ...query, limit });
-    const groups = groupBy(changes, (one) => releaseOf(one, releases) ?? one);
+    const shown = changes.filter((one) => !onlyKeepsImages(one));
+    const groups = groupBy(shown, (one) => releaseOf(one, releases) ?? one);
     return [...groups]
       .slice(0, query.limit)
       .flatMap(([key, group]) => ("number" in key ? summarizeRelease(key, group) : summarize(key)));
@@ -53,6 +56,11 @@ export async function readLatestChanges(
       return undefined;
     throw error;
   }
+}
+
+/** A release lists its images in the namespace before it begins. */
+function onlyKeepsImages({ what, fields }: RecentChange): boolean {
+  return what === "changed" && fields.length === 1 && fields[0]?.field === KEPT_IMAGES_FIELD;
 }
 
 /** The release that was under way when one of its project's objects changed. */
