@@ -1,9 +1,10 @@
 /** The commands after the first release, in the project's folder. */
 import assert from "node:assert/strict";
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { retryUntil } from "../../support/until.js";
 import {
   appendToFile,
+  DOMAIN,
   inspect,
   listContainers,
   sagong,
@@ -16,6 +17,10 @@ const SCHEDULE_MS = 120_000;
 const POLL_MS = 5_000;
 const JOB = `
   report: { image: local/nginx, command: echo reported, x-schedule: "* * * * *" }
+`;
+const STAGING = `x-backup: !reset null
+x-notify: !reset null
+services: { web: { x-domain: staging.${DOMAIN} } }
 `;
 
 export const dayTwo: Step = async (journey) => {
@@ -52,11 +57,12 @@ export const dayTwo: Step = async (journey) => {
 
 export const besideProduction: Step = async (journey) => {
   const before = await listContainers(journey);
-  const variables = `${journey.site.project}/.env.staging`;
+  const { project } = journey.site;
   const { visits } = await withVisitors(journey, async () => {
     await sagongOrThrow(journey, ["backup", "now"]);
     await sagongOrThrow(journey, ["backup", "rehearse", "--yes"]);
-    writeFileSync(variables, "API_KEY=of-staging\n");
+    writeFileSync(`${project}/.env.staging`, "API_KEY=of-staging\n");
+    writeFileSync(`${project}/compose.staging.yaml`, STAGING);
     const staging = "--environment=staging";
     await sagongOrThrow(journey, ["deploy", "--yes", staging]);
     const { output } = await sagongOrThrow(journey, [
@@ -69,7 +75,6 @@ export const besideProduction: Step = async (journey) => {
     ]);
     assert.match(output, /API_KEY=of-staging/);
     assert.equal((await inspect(journey, ["delete", "namespace", "shop-staging"])).code, 0);
-    rmSync(variables);
   });
   assert.deepEqual(await listContainers(journey), before);
   return `a rehearsed restore and staging leave the app alone; ${expectNoFailure(visits)}`;

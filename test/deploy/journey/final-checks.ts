@@ -1,4 +1,4 @@
-/** What must be true after all other steps. */
+/** The checks after all other steps. */
 import assert from "node:assert/strict";
 import { groupBy } from "@sagong/base";
 import { askApi, inspect, sagongOrThrow, type Step } from "./journey.js";

@@ -33,6 +33,7 @@ export async function openJourney(
       );
     authority = await startAuthority(site.laptop, folder, {
       [DOMAIN]: [a.publicAddress, b.publicAddress, c.publicAddress],
+      [`staging.${DOMAIN}`]: [a.publicAddress],
       [VAULT_HOST]: [vault.publicAddress],
     });
     const { rootFile, acmeFlags } = authority;

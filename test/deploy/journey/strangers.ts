@@ -1,4 +1,4 @@
-/** What strangers see: the ports of the servers, and the packets between them. */
+/** The view of strangers: the ports of the servers, and the packets between them. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { LAPTOP_ADDRESS, SUBNET } from "../support/cloud-network.js";

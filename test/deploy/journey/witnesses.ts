@@ -19,7 +19,7 @@ const WEBHOOK = `http.createServer(async (request, response) => {
 export function startWitnesses({ site, folder, shown }: Journey): () => void {
   const file = `${folder}/notifications`;
   writeFileSync(file, "");
-  const [program = "", ...words] = [...site.laptop.prefix, process.execPath, "-e", WEBHOOK, file];
+  const [program, ...words] = [...site.laptop.prefix, process.execPath, "-e", WEBHOOK, file];
   const webhook = spawnDaemon(program, words);
   // This machine sees the processes of the laptop and of all servers.
   const timer = setInterval(() => {
