@@ -18,7 +18,6 @@ const OPTIONS = {
   tcpPorts: [6443],
   udpPorts: [],
   allowed: [],
-  proxyMode: "nftables" as const,
   firstPeers: [],
 };
 /** A service, the ingress's node port and a project's node port. Their endpoints are on the node. */

@@ -4,7 +4,6 @@ import type { Io } from "@sagong/base/terminal";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
   applyPublicPorts,
-  chooseProxyMode,
   type ClusterDependencies,
   ClusterError,
   type ClusterLayout,
@@ -63,9 +62,8 @@ export async function runMachine(
   const containerRuntime = runtimeChoice(given);
   try {
     const protection = await updateProtection(opened.layout.dataDir, given);
-    const proxyMode = await chooseProxyMode(context.progress.say);
     const layout = await applyPublicPorts(
-      { ...opened.layout, containerRuntime, protection, proxyMode },
+      { ...opened.layout, containerRuntime, protection },
       given.publicPorts,
     );
     const machine = { ...opened, layout };

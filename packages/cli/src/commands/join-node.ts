@@ -34,7 +34,6 @@ import {
   readServingCertificate,
 } from "@sagong/orchestrator/joining";
 import {
-  chooseProxyMode,
   Firewall,
   hostOfUrl,
   recordUserFiles,
@@ -163,22 +162,17 @@ async function startNode(
   parts.push(tasks);
   try {
     const { firewall, firewallAllow, encrypt } = await updateProtection(dataDir, flags);
-    const say = (text: string): void => io.err(`${text}\n`);
-    const proxyMode = await chooseProxyMode(say);
     if (firewall) {
       const ports = { tcpPorts: [flags.port, flags.port - 1, PROXY_HEALTH_PORT], udpPorts: [] };
       const peers = { allowed: firewallAllow ?? [], firstPeers: servers.map(hostOfUrl) };
-      const options = { ...settings, ...ports, ...peers, dataDir, nodeName, proxyMode };
+      const options = { ...settings, ...ports, ...peers, dataDir, nodeName };
       parts.push(await Firewall.start(options, { ...around, client }));
     }
     parts.push(
       await startProxy(
         {
           nodeName,
-          mode: proxyMode,
-          ownRanges: [settings.serviceIps, settings.loadBalancerIps].flatMap(
-            (ranges) => ranges?.split(",") ?? [],
-          ),
+          mode: "nftables",
           nodePortAddresses: ["0.0.0.0/0", "::/0"],
           clusterRanges: settings.podIps?.split(",") ?? [],
           tableName: `sagong-node-${flags.port}`,
@@ -196,6 +190,7 @@ async function startNode(
     parts.push({ close: end });
     const runtime = runtimeChoice(flags);
     const check = { dataDir, network: "pods", runtime, node: nodeName } as const;
+    const say = (text: string): void => io.err(`${text}\n`);
     parts.push(watchPodCheck({ ...check, ask: () => agent.checkPods() }, { io, clock, say }));
   } catch (error) {
     await close();

@@ -7,7 +7,6 @@
  */
 import { VXLAN_PORT } from "@sagong/api/extensions";
 import { BRIDGE_PREFIX } from "@sagong/node/runtime";
-import type { ProxyMode } from "../layout/options.js";
 import { INGRESS_PORTS } from "../layout/ports.js";
 
 export const FIREWALL_TABLE = "inet sagong-firewall";
@@ -20,8 +19,6 @@ export interface ClosedDestinations {
   readonly udpPorts: readonly number[];
   /** The cluster's ranges for pods and services. */
   readonly ranges: readonly string[];
-  /** The userspace proxy listens at node ports, and adds the services' addresses to the machine. */
-  readonly proxyMode: ProxyMode;
 }
 
 export interface AdmittedSources {
@@ -32,10 +29,9 @@ export interface AdmittedSources {
 
 /** Returns one transaction that replaces the table. All ranges must be valid. */
 export function formatFirewallRules(
-  { tcpPorts, udpPorts, ranges, proxyMode }: ClosedDestinations,
+  { tcpPorts, udpPorts, ranges }: ClosedDestinations,
   { machines, pods }: AdmittedSources,
 ): string {
-  const routed = proxyMode === "userspace" ? "" : "fib daddr type != local";
   const ingress = `tcp dport { ${Object.values(INGRESS_PORTS).join(", ")} }`;
   return `${FIREWALL_REMOVAL}table ${FIREWALL_TABLE} {
   ${formatSets("machines", machines)}
@@ -52,7 +48,7 @@ export function formatFirewallRules(
   }
   chain prerouting {
     type filter hook prerouting priority -120
-    ${perFamily((ip) => `${ip} daddr @cluster_${ip} ${routed} goto drop_strangers`)}
+    ${perFamily((ip) => `${ip} daddr @cluster_${ip} fib daddr type != local goto drop_strangers`)}
   }
   chain input {
     type filter hook input priority -20

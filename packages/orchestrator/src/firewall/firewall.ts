@@ -3,9 +3,9 @@
  * program removes it. The table stays after `close()`, so that a restart opens nothing.
  */
 import { isDeepStrictEqual } from "node:util";
-import { NODES, SERVICES } from "@sagong/api";
+import { NODES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
-import type { Node, Service } from "@sagong/api/gen/core-v1";
+import type { Node } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
@@ -49,8 +49,9 @@ export interface FirewallDependencies {
   readonly nftables?: Nftables;
 }
 
-const INGRESS = { namespace: "kube-system", fieldSelector: "metadata.name=sagong-ingress" };
 const SYNC_MS = 1_000;
+/** Interval of the comparison with the kernel's table, which starts a process. */
+const COMPARE_MS = 5_000;
 const MEMBERS_MS = 2_000;
 /** A removed machine stays admitted for this time, so that it learns of its removal and stops. */
 const REMOVAL_GRACE_MS = 10_000;
@@ -64,10 +65,10 @@ export class Firewall {
   readonly #dependencies: FirewallDependencies;
   readonly #nftables: Nftables;
   readonly #nodes: Informer<Node>;
-  readonly #ingress: Informer<Service>;
   readonly #closing = new AbortController();
   readonly #loops: Promise<void>[] = [];
   readonly #admittedUntilMs = new Map<string, number>();
+  #comparedMs = -Infinity;
   #peers: KnownPeers;
   #saved: KnownPeers | undefined;
   /** The last transaction, and the kernel's table after it. */
@@ -81,7 +82,6 @@ export class Firewall {
     const firewall = new Firewall(options, dependencies);
     await firewall.#apply();
     firewall.#nodes.start();
-    if (options.proxyMode === "userspace") firewall.#ingress.start();
     firewall.#loops.push(
       firewall.#repeat("update its rules", SYNC_MS, () => firewall.#sync()),
       firewall.#repeat("list the store's members", MEMBERS_MS, () => firewall.#readMembers()),
@@ -95,14 +95,13 @@ export class Firewall {
     this.#dependencies = dependencies;
     this.#nftables = dependencies.nftables ?? new Nftables();
     this.#nodes = new Informer({ resource: NODES, labelSelector: REAL_NODES }, dependencies);
-    this.#ingress = new Informer({ resource: SERVICES, ...INGRESS }, dependencies);
     this.#saved = readKnownPeers(dataDir, dependencies.logger);
     this.#peers = this.#saved ?? { members: firstPeers, nodes: firstPeers, pods: [podIps] };
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    await Promise.all([...this.#loops, this.#nodes.close(), this.#ingress.close()]);
+    await Promise.all([...this.#loops, this.#nodes.close()]);
   }
 
   /** Logs an error once for as long as it lasts. */
@@ -143,17 +142,15 @@ export class Firewall {
 
   async #apply(): Promise<void> {
     const { podIps = "", serviceIps } = this.#options;
-    const ingress = this.#ingress.list().flatMap(({ spec }) => spec?.ports ?? []);
-    const tcpPorts = [
-      ...this.#options.tcpPorts,
-      ...ingress.flatMap(({ nodePort }) => nodePort ?? []),
-    ];
     const rules = formatFirewallRules(
-      { ...this.#options, tcpPorts, ranges: toRanges([podIps, serviceIps]) },
+      { ...this.#options, ranges: toRanges([podIps, serviceIps]) },
       { machines: this.#renewAdmissions(), pods: toRanges(this.#peers.pods) },
     );
     const list = (): Promise<string> => this.#nftables.run(`list table ${FIREWALL_TABLE}\n`);
     if (rules === this.#applied?.rules) {
+      const nowMs = this.#dependencies.clock.monotonicMs();
+      if (nowMs - this.#comparedMs < COMPARE_MS) return;
+      this.#comparedMs = nowMs;
       if ((await list().catch(errorText)) === this.#applied.listing) return;
       this.#dependencies.logger.warn("another program changed the firewall's table: restoring it");
     }

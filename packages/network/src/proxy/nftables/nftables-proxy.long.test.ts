@@ -30,12 +30,16 @@ afterEach(() => {
 
 const startBeside = userspaceProcess("localhost");
 
-serviceProxySuite("NftablesProxy", {
-  open: async (node) => {
-    const kernel = await NftablesProxy.open({ ...OPTIONS, entrance: node.entrance }, logger);
-    return new LocalhostPortsProxy(kernel, startBeside(node));
-  },
-});
+for (const listsEndpoints of [false, true])
+  serviceProxySuite(listsEndpoints ? "NftablesProxy for an old nft" : "NftablesProxy", {
+    open: async (node) => {
+      const kernel = await NftablesProxy.open(
+        { ...OPTIONS, listsEndpoints, entrance: node.entrance },
+        logger,
+      );
+      return new LocalhostPortsProxy(kernel, startBeside(node));
+    },
+  });
 
 describe.skipIf(!canCreateNetworkNamespaces())("NftablesProxy alone", () => {
   let network: NetworkNamespace;

@@ -22,7 +22,7 @@ import { findLoopbackProblems } from "./loopback-faults.js";
 import { affinityRestoreCommands } from "./keep-session-affinity.js";
 import { UdpFlows } from "./udp-flows.js";
 
-export interface NftablesProxyOptions {
+export interface NftablesProxyOptions extends Pick<TableOptions, "listsEndpoints"> {
   /** Name of the table. Each proxy on a machine needs its own. */
   readonly tableName: string;
   readonly nodePortAddresses: TableOptions["nodePortAddresses"];
@@ -38,8 +38,12 @@ const FAMILIES: readonly IpFamily[] = ["IPv4", "IPv6"];
 
 /** Resolves with the reason if the kernel refuses the proxy's rules, for example without `numgen`. */
 export function findNftablesProblem(): Promise<string | undefined> {
-  const table = tableText({ name: "sagong-trial", family: "IPv4", nodePortAddresses: "all" });
-  // A map of that type is accepted without the expression's module. Only a rule needs it.
+  const table = tableText({
+    name: "sagong-trial",
+    family: "IPv4",
+    nodePortAddresses: "all",
+    listsEndpoints: true,
+  });
   const text = `${table}add rule ip sagong-trial find numgen random mod 2 == 0 return\n`;
   return new Nftables({ command: ["nft", "--check"] }).run(text).then(() => undefined, errorText);
 }
@@ -93,6 +97,8 @@ export class NftablesProxy implements ServiceProxy {
         (error: unknown) => faults.push(error),
       );
     }
+    if (families.length === 0 && !options.listsEndpoints)
+      return NftablesProxy.open({ ...options, listsEndpoints: true }, logger);
     if (families.length === 0) throw faults[0];
     for (const error of faults) {
       logger.warn("an IP family is not served", { error: errorText(error) });

@@ -1,7 +1,7 @@
 /**
  * Order in which a connection tries the endpoints of a service port. The order is random. With
  * `sessionAffinity: ClientIP` the client's last endpoint comes first. The nftables proxy has rules for
- * this (../nftables/ruleset/session-affinity.ts).
+ * this (../nftables/ruleset/rule-chains.ts).
  */
 import { type Clock, type Random, randomBelow } from "@sagong/base";
 import { type Endpoint, endpointKey, type ServiceRule } from "../service-rule.js";

@@ -8,6 +8,7 @@
  *   tcp_pick_3, tcp_near_3      one of the 3 endpoints of the front's address
  *   tcp_port_pick_3, …          the same for a node port
  *   all_ports_pick_3            the same for the other ports of a cluster IP, which keep their number
+ *   list_inner_<rule>           in place of these three, if the table has no maps of endpoints
  *   sticky_inner_<rule>         for session affinity: prefers the client's last endpoint
  *   inner-X, outer-X            masquerades before X
  *   own-X, local-X-Y            checks the source address before X or Y
@@ -24,8 +25,8 @@ import {
   formatProtocol,
 } from "./dialect.js";
 import type { Chain } from "./script.js";
-import { type Role, sessionAffinityChains } from "./session-affinity.js";
-import { NEAR_INDEX } from "./table.js";
+import { endpointListChain, type Role, sessionAffinityChains } from "./rule-chains.js";
+import { NEAR_INDEX, type TableOptions } from "./table.js";
 import { widestRanges } from "./widest-ranges.js";
 
 /** Entries of one set or map: key → value. Sets have empty values. */
@@ -42,7 +43,7 @@ export interface Frontend {
   readonly hairpins: readonly string[];
 }
 
-export interface FrontendOptions {
+export interface FrontendOptions extends Pick<TableOptions, "listsEndpoints"> {
   /**
    * Address ranges of all pods. Connections to a cluster IP from other addresses are masqueraded.
    * Empty: unknown.
@@ -51,7 +52,7 @@ export interface FrontendOptions {
   readonly masqueradeAll: boolean;
 }
 
-interface FrontendAddress {
+interface FrontendAddress extends Pick<TableOptions, "listsEndpoints"> {
   readonly dialect: IpFamilySyntax;
   readonly protocol: string;
   /** Address of the front. Undefined for a node port. */
@@ -63,14 +64,14 @@ export function frontendsOf(rule: ServiceRule, options: FrontendOptions): readon
   const { clusterIp, externalIps, loadBalancerIps, nodePort, port } = rule;
   const dialect = DIALECTS[rule.family];
   const protocol = formatProtocol(rule.protocol);
+  const common = { dialect, protocol, listsEndpoints: options.listsEndpoints ?? false };
   const at = (address: string): FrontendAddress => ({
-    dialect,
-    protocol,
+    ...common,
     address: formatAddress(address),
     port: formatPort(port),
   });
   const fronts = [createFrontend(rule, at(clusterIp), clusterIpRouting(rule, options))];
-  if (rule.coversAllPorts) fronts.push(allPortsFrontend(rule, clusterIpRouting(rule, options)));
+  if (rule.coversAllPorts) fronts.push(allPortsFrontend(rule, options));
   const routing = externalRouting(rule);
   // An address can be both a load balancer's address and an external IP.
   for (const address of new Set([...externalIps, ...loadBalancerIps])) {
@@ -79,7 +80,7 @@ export function frontendsOf(rule: ServiceRule, options: FrontendOptions): readon
   }
   if (nodePort !== undefined) {
     const port = formatPort(nodePort);
-    fronts.push(createFrontend(rule, { dialect, protocol, address: undefined, port }, routing));
+    fronts.push(createFrontend(rule, { ...common, address: undefined, port }, routing));
   }
   return fronts;
 }
@@ -115,25 +116,19 @@ function createFrontend(
   routing: Routing,
   sourceRanges: readonly string[] = [],
 ): Frontend {
-  const { address, protocol, port, dialect } = at;
+  const { address, protocol, port, dialect, listsEndpoints } = at;
   const isNodePort = address === undefined;
   const key = isNodePort ? `${protocol} . ${port}` : `${address} . ${protocol} . ${port}`;
   const elements = new Map<string, Elements>();
   const chains: Chain[] = [];
   const pick = (endpoints: readonly Endpoint[], role: Role): string | undefined => {
     if (endpoints.length === 0) return undefined;
-    const made =
-      rule.affinitySeconds === undefined
-        ? [
-            endpointSelectionChain(
-              at,
-              endpoints.length,
-              role === "near" && routing.near !== undefined,
-            ),
-          ]
-        : sessionAffinityChains(rule, role, endpoints);
-    chains.push(...made);
-    return made.at(-1)?.name;
+    const isNear = role === "near" && routing.near !== undefined;
+    if (rule.affinitySeconds !== undefined)
+      chains.push(...sessionAffinityChains(rule, role, endpoints));
+    else if (listsEndpoints) chains.push(endpointListChain(rule, role, endpoints));
+    else chains.push(endpointSelectionChain(at, endpoints.length, isNear));
+    return chains.at(-1)?.name;
   };
   const target = pick(routing.endpoints, routing.role);
   const near = routing.near && pick(routing.near, "near");
@@ -145,7 +140,7 @@ function createFrontend(
   if (goto !== undefined) {
     elements.set(isNodePort ? "node_ports" : "services", new Map([[key, `goto ${goto}`]]));
   }
-  if (rule.affinitySeconds === undefined) {
+  if (rule.affinitySeconds === undefined && !listsEndpoints) {
     const own = new Map<string, string>();
     const place = isNodePort ? port : `${address} . ${port}`;
     for (const [i, one] of routing.endpoints.entries())
@@ -170,7 +165,8 @@ function createFrontend(
 }
 
 /** The front for all ports of a cluster IP that have no front of their own. */
-function allPortsFrontend(rule: ServiceRule, routing: Routing): Frontend {
+function allPortsFrontend(rule: ServiceRule, options: FrontendOptions): Frontend {
+  const routing = clusterIpRouting(rule, options);
   const dialect = DIALECTS[rule.family];
   const { ip } = dialect;
   const address = formatAddress(rule.clusterIp);
@@ -180,19 +176,19 @@ function allPortsFrontend(rule: ServiceRule, routing: Routing): Frontend {
     const refused = new Map([[address, rule.hasEndpoints ? "drop" : "goto refuse"]]);
     return { id, elements: new Map([["refused_all_ports", refused]]), chains: [], hairpins: [] };
   }
-  const pick: Chain = {
-    name: `all_ports_pick_${count}`,
-    rules: [`dnat ${ip} to ${ip} daddr . numgen random mod ${count} map @all_ports_endpoints`],
-    sets: [],
-  };
+  const pick: Chain = options.listsEndpoints
+    ? endpointListChain(rule, "all_ports", routing.endpoints)
+    : {
+        name: `all_ports_pick_${count}`,
+        rules: [`dnat ${ip} to ${ip} daddr . numgen random mod ${count} map @all_ports_endpoints`],
+        sets: [],
+      };
   const before = sourceCheckChain(dialect, routing, pick.name);
   const endpoints = routing.endpoints.map(
     (one, i) => [`${address} . ${i}`, formatAddress(one.address)] as const,
   );
-  const elements = new Map([
-    ["all_ports", new Map([[address, `goto ${(before ?? pick).name}`]])],
-    ["all_ports_endpoints", new Map(endpoints)],
-  ]);
+  const elements = new Map([["all_ports", new Map([[address, `goto ${(before ?? pick).name}`]])]]);
+  if (!options.listsEndpoints) elements.set("all_ports_endpoints", new Map(endpoints));
   return { id, elements, chains: before ? [pick, before] : [pick], hairpins: hairpinsOf(routing) };
 }
 

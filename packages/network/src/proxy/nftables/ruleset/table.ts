@@ -20,6 +20,8 @@ export interface TableOptions {
    * given ranges.
    */
   readonly nodePortAddresses: "all" | "primary" | readonly string[];
+  /** Set for an nft that refuses `numgen` in the key of a map, such as 0.9.8. Chains then list the endpoints. */
+  readonly listsEndpoints?: boolean;
 }
 
 /**
@@ -32,7 +34,12 @@ const PROTOCOLS = ["tcp", "udp", "sctp"] as const;
 export const NEAR_INDEX = 65_536;
 
 /** Text that creates the table. Replaces an existing table in the same transaction. */
-export function tableText({ name, family, nodePortAddresses }: TableOptions): string {
+export function tableText({
+  name,
+  family,
+  nodePortAddresses,
+  listsEndpoints,
+}: TableOptions): string {
   const { ip, addressType, loopback } = DIALECTS[family];
   const front = `${ip} daddr . meta l4proto . th dport`;
   const where = (rule: string): string =>
@@ -42,10 +49,9 @@ delete table ${ip} ${name}
 table ${ip} ${name} {
   map services { type ${addressType} . inet_proto . inet_service : verdict; }
   map node_ports { type inet_proto . inet_service : verdict; }
-${PROTOCOLS.map((protocol) => endpointMaps(ip, protocol)).join("")}  map refused { type ${addressType} . inet_proto . inet_service : verdict; }
+${listsEndpoints ? "" : endpointMaps(ip)}  map refused { type ${addressType} . inet_proto . inet_service : verdict; }
   map refused_node_ports { type inet_proto . inet_service : verdict; }
   map all_ports { type ${addressType} : verdict; }
-  map all_ports_endpoints { typeof ${ip} daddr . numgen random mod 2 : ${ip} daddr; }
   map refused_all_ports { type ${addressType} : verdict; }
   set guarded { type ${addressType} . inet_proto . inet_service; }
 ${PROTOCOLS.map((protocol) => allowedSourcesSet(addressType, protocol)).join("")}  set node_addresses { type ${addressType}; }
@@ -98,11 +104,14 @@ ${PROTOCOLS.map((protocol) => allowedSourcesRule(ip, protocol)).join("")}    dro
  * refuses rules with such a map if it already exists ("conflicting protocols specified: tcp vs.
  * th").
  */
-function endpointMaps(ip: string, protocol: string): string {
-  const endpoint = `${ip} daddr . ${protocol} dport`;
-  return `  map ${protocol}_endpoints { typeof ${endpoint} . numgen random mod 2 : ${endpoint}; }
+function endpointMaps(ip: string): string {
+  const maps = PROTOCOLS.map((protocol) => {
+    const endpoint = `${ip} daddr . ${protocol} dport`;
+    return `  map ${protocol}_endpoints { typeof ${endpoint} . numgen random mod 2 : ${endpoint}; }
   map ${protocol}_port_endpoints { typeof ${protocol} dport . numgen random mod 2 : ${endpoint}; }
 `;
+  });
+  return `${maps.join("")}  map all_ports_endpoints { typeof ${ip} daddr . numgen random mod 2 : ${ip} daddr; }\n`;
 }
 
 /**

@@ -1,8 +1,4 @@
-/**
- * Chains for rules with session affinity. Each endpoint has a set of its clients. The kernel
- * removes a client some time after its last new connection. Changes of the rule keep these sets,
- * and all addresses of the rule share them.
- */
+/** Chains that belong to one rule, and name its endpoints. */
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
 import { formatAddress, DIALECTS, formatPort, formatProtocol } from "./dialect.js";
 import type { Chain } from "./script.js";
@@ -16,19 +12,35 @@ export type Role = "inner" | "outer" | "near";
  */
 const CLIENTS_MAX = 1_000_000;
 
-/** The chains of the rule. The last one is the entry point. */
+/** Gives each endpoint the same chance: the first of three gets 1/3, the next 1/2 of the rest. */
+export function endpointListChain(
+  rule: ServiceRule,
+  role: Role | "all_ports",
+  endpoints: readonly Endpoint[],
+): Chain {
+  const rules = endpoints.map((endpoint, at) => {
+    const dnat =
+      role === "all_ports" ? `dnat to ${formatAddress(endpoint.address)}` : dnatTo(rule, endpoint);
+    return `numgen random mod ${endpoints.length - at} == 0 ${dnat}`;
+  });
+  return { name: `list_${role}_${idOf(rule)}`, sets: [], rules };
+}
+
+/**
+ * Each endpoint has a set of its clients. The kernel removes a client some time after its last new
+ * connection. Changes of the rule keep these sets, and all addresses of the rule share them. The last
+ * chain is the entry point.
+ */
 export function sessionAffinityChains(
   rule: ServiceRule,
   role: Role,
   endpoints: readonly Endpoint[],
 ): readonly Chain[] {
   const { ip, addressType } = DIALECTS[rule.family];
-  const protocol = formatProtocol(rule.protocol);
-  const id = `${addressForName(rule.clusterIp)}_${protocol}_${formatPort(rule.port)}`;
+  const id = idOf(rule);
   const places = endpoints.map(({ address, port }) => {
     const place = `${id}_${addressForName(address)}_${formatPort(port)}`;
     const clients = `clients_${rule.affinitySeconds}_${place}`;
-    const to = rule.family === "IPv4" ? `${address}:${port}` : `[${address}]:${port}`;
     const chain: Chain = {
       name: `to_${place}`,
       sets: [
@@ -37,7 +49,7 @@ export function sessionAffinityChains(
           type: `{ type ${addressType}; size ${CLIENTS_MAX}; flags dynamic, timeout; timeout ${rule.affinitySeconds}s; }`,
         },
       ],
-      rules: [`update @${clients} { ${ip} saddr }`, `meta l4proto ${protocol} dnat to ${to}`],
+      rules: [`update @${clients} { ${ip} saddr }`, dnatTo(rule, { address, port })],
     };
     return { clients, chain };
   });
@@ -51,6 +63,18 @@ export function sessionAffinityChains(
       rules: [...known, `numgen random mod ${places.length} vmap { ${any} }`],
     },
   ];
+}
+
+function idOf({ clusterIp, protocol, port }: ServiceRule): string {
+  return `${addressForName(clusterIp)}_${formatProtocol(protocol)}_${formatPort(port)}`;
+}
+
+function dnatTo(
+  { family, protocol }: ServiceRule,
+  { address, port }: Pick<Endpoint, "address" | "port">,
+): string {
+  const host = family === "IPv4" ? formatAddress(address) : `[${formatAddress(address)}]`;
+  return `meta l4proto ${formatProtocol(protocol)} dnat to ${host}:${formatPort(port)}`;
 }
 
 /** Formats an address for use in a name. Names cannot contain colons. */
