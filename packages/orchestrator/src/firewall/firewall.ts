@@ -52,7 +52,8 @@ export interface FirewallDependencies {
 const SYNC_MS = 1_000;
 /** Interval of the comparison with the kernel's table, which starts a process. */
 const COMPARE_MS = 5_000;
-const MEMBERS_MS = 2_000;
+/** Each question costs a TLS handshake. A machine that joins is already admitted by the annotation. */
+const MEMBERS_MS = 10_000;
 /** A removed machine stays admitted for this time, so that it learns of its removal and stops. */
 const REMOVAL_GRACE_MS = 10_000;
 
