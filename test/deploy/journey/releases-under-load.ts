@@ -39,7 +39,7 @@ export const oneLineRelease: Step = async (journey) => {
 };
 
 /** Resolves with the time of each command, less the time that it reports for its build. */
-async function releaseLines(journey: Journey, count: number): Promise<readonly number[]> {
+export async function releaseLines(journey: Journey, count: number): Promise<readonly number[]> {
   const times: number[] = [];
   while (times.length < count) {
     const version = changeOneLine(journey);
@@ -52,7 +52,7 @@ async function releaseLines(journey: Journey, count: number): Promise<readonly n
   return times;
 }
 
-function describeTimes(times: readonly number[]): string {
+export function describeTimes(times: readonly number[]): string {
   const median = times.toSorted((one, other) => one - other)[times.length >> 1] ?? 0;
   return `${times.length} releases took ${seconds(median)} beyond their build (median), at most ${seconds(Math.max(...times))}`;
 }

@@ -12,6 +12,7 @@ import {
   type Step,
   waitUntilHealthy,
 } from "./journey.js";
+import { describeTimes, releaseLines } from "./releases-under-load.js";
 import { captureClearTexts, closedServers, scanTcp } from "./strangers.js";
 import { describeVisits, withVisitors } from "./visitors.js";
 
@@ -19,7 +20,10 @@ export const upgrade: Step = async (journey) => {
   const { router, servers } = journey.site;
   const released = findRelease("5074c7942") ?? assert.fail("the last release is not built");
   await setAddressFilter(router, "off"); // That release does not work with the filter.
-  await firstRelease({ ...journey, program: [process.execPath, released] });
+  const old = { ...journey, program: [process.execPath, released] };
+  await firstRelease(old);
+  const oldTimes = describeTimes(await releaseLines(old, 3));
+  journey.version = old.version;
   // The scan and the capture must be able to fail.
   const open = await scanTcp(journey, servers.a);
   assert.ok(open.includes(6443));
@@ -32,7 +36,7 @@ export const upgrade: Step = async (journey) => {
     assert.deepEqual(await liveVersions(journey), [version]);
     return seconds(ms);
   });
-  const before = `${open.length} ports were open; the change took ${result}`;
+  const before = `before, ${oldTimes}, and ${open.length} ports were open; the change took ${result}`;
   return [
     before,
     describeVisits(visits),

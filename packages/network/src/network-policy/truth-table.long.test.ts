@@ -455,7 +455,7 @@ function serviceTable(network: PodNetwork): string {
     };
   });
   return `table inet services {
-    chain to { type nat hook prerouting priority -100;
+    chain forwarded { type nat hook prerouting priority -100;
       ${rules.map(({ to }) => to).join("\n")}
     }
     chain back { type nat hook postrouting priority 100;
