@@ -71,6 +71,12 @@ describe.skipIf(!hasSites())("sagong deploy SERVER", () => {
   });
 
   it("deploys an environment to the same server, and keeps the kubeconfig's namespace", async () => {
+    // No copy starts, because the server reaches no registry.
+    writeFileSync(
+      `${site.project}/compose.yaml`,
+      `services: { web: { image: "localhost:1/web", scale: 0 } }`,
+    );
+    writeFileSync(`${site.project}/.env.staging`, "");
     const { code, stdout } = await site.sagong(["deploy", "--yes", "--environment", "staging"]);
     expect([code, stdout]).toEqual([0, expect.stringContaining("project-staging on a")]);
     expect(readFileSync(`${site.project}/.sagong-deploy/kubeconfig`, "utf8")).toContain(

@@ -69,7 +69,7 @@ export const uninstall: Step = async ({ servers }) => {
     const { stdout } = await server.run(`
       cat /proc/[0-9]*/comm | grep -E 'node|sagong|nginx|postgres|wireguard|runc'
       ls /sys/class/net | grep -vE '^(lo|eth0)$'
-      { nft list ruleset; findmnt -rn; ls /etc/systemd/system; } | grep -i sagong
+      { nft list ruleset; findmnt -rno TARGET; ls /etc/systemd/system; } | grep -i sagong
       ls /var/lib/sagong/.sagong`);
     assert.equal(stdout, "", `${server.name} keeps:\n${stdout}`);
   }
