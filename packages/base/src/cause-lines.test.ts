@@ -7,6 +7,11 @@ import { errorCauseLines } from "./cause-lines.js";
  */
 const CRASHES: readonly (readonly [string, string, readonly string[]])[] = [
   [
+    "a refused flag above a long help",
+    `httpd: unrecognized option '--bad'\n\nUsage: httpd\n${"\t-f\tA flag\n".repeat(9)}`,
+    ["httpd: unrecognized option '--bad'"],
+  ],
+  [
     "a missing Node.js module and the file that requires it",
     `node:internal/modules/cjs/loader:1210
   throw err;

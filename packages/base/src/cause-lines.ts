@@ -15,6 +15,15 @@ export function errorCauseLines(log: readonly string[]): readonly string[] {
   if (all.length === 0) return log.filter((line) => line.trim() !== "").slice(-MAX_LINES);
   const last = all.findLastIndex((line) => ERROR.test(line));
   const isAtEnd = last >= 0 && all.slice(last + 1).every((line) => CONTINUED.test(line));
+  const usage = all.findIndex((line) => /^Usage(?::| of )/i.test(line));
+  // A program that refuses its arguments says why, and then prints its help.
+  if (
+    last < 0 &&
+    usage > 0 &&
+    usage < MAX_LINES &&
+    all.slice(0, usage).some((line) => /\b(?:option|flag|argument)\b/.test(line))
+  )
+    return all.slice(0, usage);
   const tail = Math.max(0, all.length - MAX_LINES);
   const from = isAtEnd ? Math.min(last, tail) : tail;
   const told = all.slice(from, from + MAX_LINES);
