@@ -28,7 +28,7 @@ function claimsOf(object: KubeObject): readonly string[] {
     const { rules = [] } = (object as Ingress).spec ?? {}; // The kind determines the type.
     return rules.map(({ host }) =>
       host === undefined
-        ? "port 80: set x-domain"
+        ? "port 80: set x-domain, or publish another port with ports: !override and x-publish"
         : `the domain ${host}: set x-domain: !override OTHER, and change labels that name it`,
     );
   }

@@ -1,5 +1,5 @@
 /** Finds out what a release would change, and describes it. Changes nothing. */
-import { isApiError, type KubeObject, NODES } from "@sagong/api";
+import { INGRESSES, isApiError, type KubeObject, NODES } from "@sagong/api";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { Session } from "@sagong/client/session";
 import { isMigration, objectName } from "../../project/object-kinds.js";
@@ -14,6 +14,7 @@ import {
   emptyVolumeWarnings,
   folderWarnings,
   repositoryFolders,
+  takenRouteWarnings,
 } from "./plan-warnings.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
 import { compressContent, type StoredRelease } from "./release-store.js";
@@ -98,6 +99,7 @@ export async function planRelease(
       ...notes,
       ...changeWarnings(before, after),
       ...emptyVolumeWarnings(before, planned),
+      ...(await checkRoutes(session, after)),
       ...(await checkBackupFolders(session, before, after)),
     ],
   };
@@ -121,6 +123,19 @@ async function checkBackupFolders(
         (folder) =>
           `An administrator must create ${folder} on each node, and allow it in the node's annotation ${BACKUP_FOLDERS}.`,
       );
+  }
+}
+
+async function checkRoutes(
+  { calls, namespace }: Session,
+  objects: readonly KubeObject[],
+): Promise<readonly string[]> {
+  if (!objects.some(({ kind }) => kind === "Ingress")) return [];
+  try {
+    return takenRouteWarnings(objects, (await calls.list(INGRESSES)).items, namespace);
+  } catch (error) {
+    if (isApiError(error, "Forbidden")) return []; // A member of a team sees only one namespace.
+    throw error;
   }
 }
 

@@ -2,7 +2,12 @@ import type { KubeObject } from "@sagong/api";
 import { BACKUP, BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { testObject } from "../../testing/released-app.js";
-import { changeWarnings, folderWarnings, repositoryFolders } from "./plan-warnings.js";
+import {
+  changeWarnings,
+  folderWarnings,
+  repositoryFolders,
+  takenRouteWarnings,
+} from "./plan-warnings.js";
 import { normalizeObjects } from "./release-content.js";
 
 function ingress(name: string, ...hosts: readonly string[]): KubeObject {
@@ -44,4 +49,16 @@ it("folderWarnings() names only the nodes that do not allow the folder, and keep
   ]);
   expect(folderWarnings(folders, nodes.slice(0, 1))).toEqual([]);
   expect(repositoryFolders(backups("s3:host/bucket", "x"))).toEqual([]);
+});
+
+it("takenRouteWarnings() names another namespace with the same host and path", () => {
+  const route = (namespace: string, path: string): KubeObject =>
+    testObject("Ingress", "web", {
+      metadata: { name: "web", namespace },
+      spec: { rules: [{ http: { paths: [{ path }] } }] },
+    });
+  const live = [route("copy", "/"), route("blog", "/blog"), route("shop", "/")];
+  expect(takenRouteWarnings([route("copy", "/")], live, "copy")).toEqual([
+    expect.stringContaining("the namespace shop already serves */"),
+  ]);
 });

@@ -45,6 +45,33 @@ export function changeWarnings(
   return [...new Set(warnings)];
 }
 
+/** `live` has the ingresses of all namespaces. A checkout with another name is a second project. */
+export function takenRouteWarnings(
+  objects: readonly KubeObject[],
+  live: readonly KubeObject[],
+  namespace: string,
+): readonly string[] {
+  const own = objects.filter(({ kind }) => kind === "Ingress");
+  const wanted = own.flatMap(routesOf);
+  const namespaces = [namespace, ...own.map(({ metadata }) => metadata.namespace)];
+  return live
+    .filter(({ metadata }) => !namespaces.includes(metadata.namespace))
+    .flatMap((other) =>
+      routesOf(other)
+        .filter((route) => wanted.includes(route))
+        .map(
+          (route) =>
+            `Warning: the namespace ${other.metadata.namespace} already serves ${route}, and only one of both gets the visitors. If it is the same app, add --project-name ${other.metadata.namespace}.`,
+        ),
+    );
+}
+
+function routesOf({ spec }: Ingress): readonly string[] {
+  return (spec?.rules ?? []).flatMap(({ host = "*", http }) =>
+    (http?.paths ?? []).map(({ path = "/" }) => host + path),
+  );
+}
+
 /** Finds new volumes that take the place of others. The service may have a new name, too. */
 export function emptyVolumeWarnings(
   before: readonly KubeObject[],
