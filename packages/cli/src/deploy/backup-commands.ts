@@ -158,7 +158,7 @@ export const backupRehearseCommand: Command = (args, io) => {
       const timeoutMs = flags.timeout ?? TIMEOUT_MS;
       const volumes = await rehearseRestore(session, { app, restores, say, timeoutMs, keep });
       for (const one of volumes)
-        io.out(`Restored ${lineOf(one)}, in ${humanDuration(one.durationMs)}\n`);
+        io.out(`Restored a copy of ${lineOf(one)}, in ${humanDuration(one.durationMs)}\n`);
       if (!keep) return EXIT_OK;
       const where = clusterFlags(choice, cluster);
       io.out("To look at the data:\n");

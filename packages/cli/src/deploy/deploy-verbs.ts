@@ -1,6 +1,7 @@
 /** The verbs of `sagong deploy`. Those that `sagong dev` also has share its code. */
 import {
   type ControlRequest,
+  clusterFlags,
   controlServices,
   type DeployedProjectFlags,
   knownTarget,
@@ -140,9 +141,14 @@ function reportVerb<F>(
   return parseAndRun({ program: addDeployedProjectFlags(program), args, io }, async () => {
     const flags = program.opts<F & ConnectionFlags>();
     command.check?.(program.args, flags);
-    await connect(program, io, async (target) => {
+    const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
+    await withTarget(choice, io, async (target) => {
+      const hintFlags = clusterFlags(choice, target);
       const session = withSignal(target.session, io.signal);
-      await command.run(session, await withWorkloadNames(session, program.args), flags);
+      await command.run(session, await withWorkloadNames(session, program.args), {
+        ...flags,
+        hintFlags,
+      });
     });
     return EXIT_OK;
   });

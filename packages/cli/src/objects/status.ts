@@ -16,6 +16,8 @@ import { statusText } from "./status/status-text.js";
 interface StatusFlags {
   readonly output?: string;
   readonly exitCode: boolean;
+  /** Flags that lead the suggested commands to the same cluster, each after a space. */
+  readonly hintFlags?: string;
 }
 
 /** With more pods, a full check would take longer than a glance. `sagong why` has no such limit. */
@@ -47,7 +49,7 @@ export const statusCommand: Command = objectCommand(STATUS);
 async function status(
   session: Session,
   _words: readonly string[],
-  { namespace, output, exitCode }: StatusFlags & ConnectionFlags,
+  { namespace, output, exitCode, hintFlags = "" }: StatusFlags & ConnectionFlags,
 ): Promise<void> {
   const { io, calls, server, clock } = session;
   const [{ status: found }, usage] = await Promise.all([
@@ -58,6 +60,6 @@ async function status(
   const report = { server, ...found, usage, changes };
   const view = { style: styleOf(io), nowMs: clock.wallMs(), columns: io.columns };
   const hint = (text: string): string => rewriteCommandHints(text, io.env);
-  io.out(output === "json" ? prettyJson(report) : statusText(report, { ...view, hint }));
+  io.out(output === "json" ? prettyJson(report) : statusText(report, { ...view, hint, hintFlags }));
   if (exitCode && found.state === "failing") throw new ExitCodeError(EXIT_PROBLEM, "");
 }

@@ -19,6 +19,8 @@ export interface StatusView {
   readonly nowMs: number;
   /** Width of the terminal. Undefined in a pipe, where nothing is cut. */
   readonly columns: number | undefined;
+  /** Follows the command in the last line. */
+  readonly hintFlags?: string;
   /** Rewrites a command so that the user can type it. */
   readonly hint: (command: string) => string;
 }
@@ -38,7 +40,8 @@ const LAYOUT = { minWidth: 0, padding: 2 };
 export function statusText(report: StatusReport, view: StatusView): string {
   const { incidents, progressing, apps, unchecked, changes = [] } = report;
   const { dim, command } = view.style;
-  const next = (what: string, words: string): string => `${dim(what)} ${command(view.hint(words))}`;
+  const next = (what: string, words: string): string =>
+    `${dim(what)} ${command(view.hint(words + (view.hintFlags ?? "")))}`;
   const place = report.namespace === undefined ? "" : ` -n ${report.namespace}`;
   const sections = [
     [headline(report, view), ...usageLine(report, view)],
