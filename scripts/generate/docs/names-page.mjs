@@ -48,7 +48,7 @@ on-demand | Service | Sagong | the autoscaler that scales its pods to zero
 nodes-without-room | claim | Sagong | nodes where the driver had no room
 volume-id | VolumeAttachment | Sagong | the driver's id of the volume
 simulated | label and taint of a Node | Sagong | marks a simulated node
-tunnel wireguard-key | Node | node | [tunnels between machines](../operate/encryption.md)
+tunnel wireguard-key | Node | node | [tunnels between machines](operate/encryption.md)
 simulated-settings | Node | Sagong | the last settings of a simulated node
 machine certificates | Node | Sagong | the machine's id; the serial numbers of its certificates
 restart restarting restarted restart-failed | Node | Sagong | request and progress of a machine's restart
