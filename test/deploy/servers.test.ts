@@ -23,7 +23,7 @@ describe.skipIf(!hasSites())("sagong deploy SERVER", () => {
   it("waits for the lock of apt's lists, and names the cause of a failure first", async () => {
     const { a } = site.servers;
     // The first apt-get holds the lock until a second one has failed at it.
-    await a.runOrThrow(`cd /usr/local/bin
+    await a.runOrThrow(`set -e; cd /usr/local/bin
       printf '%s\\n' '#!/bin/sh' '/usr/bin/apt-get "$@" || { touch /run/refused; exit 100; }' >apt-get
       chmod +x apt-get && mv /usr/share/packages/runc_* /root
       systemd-run /usr/bin/apt-get update -o 'APT::Update::Pre-Invoke::=touch /run/held; until [ -e /run/refused ]; do sleep 0.1; done'

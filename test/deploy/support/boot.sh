@@ -15,7 +15,7 @@ mount_root() {
     mount -t overlay overlay -o "lowerdir=$BASE/$part,upperdir=$disk/$part,workdir=$disk/$part-work" "$part"
   done
   if [ ! -e var ]; then
-    mkdir -p dev proc sys run tmp old root home local
+    mkdir -p dev proc sys run tmp old root home local/bin
     chmod 1777 tmp
     for link in "$BASE"/bin "$BASE"/sbin "$BASE"/lib*; do cp -P "$link" .; done
     if [ "$BASE" = / ]; then mkdir -p var/lib var/log var/tmp && ln -s /run var/run; else cp -a "$BASE/var" .; fi
