@@ -30,6 +30,12 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl apply --server-side"
     const applied =
       "configmap/applied serverside-applied\ndeployment.apps/applied serverside-applied\n";
     expect(await ok(APPLY, BEFORE)).toBe(applied);
+    // The diff would show what the controller writes between its two reads.
+    await ok([
+      "wait",
+      "deployment/applied",
+      `--for=jsonpath={.status.conditions[?(@.type=="Progressing")].reason}=NewReplicaSetAvailable`,
+    ]);
     expect(
       (await cluster.kubectl(["diff", "--server-side", "-f", "-"], { input: BEFORE })).code,
     ).toBe(0);
