@@ -16,7 +16,6 @@ export interface ServerFacts {
   readonly missing: readonly string[];
   /** Missing packages that only encryption or some builds of Node need. */
   readonly optional: readonly string[];
-  readonly memoryBytes: number | undefined;
   readonly disks: readonly { readonly folder: string; readonly freeBytes: number }[];
   /** TCP ports at which programs listen. */
   readonly ports: readonly number[];
@@ -63,7 +62,6 @@ export function parseServerFacts(output: string): ServerFacts {
     hasApt: one("apt") === "yes",
     missing: all("missing"),
     optional: all("optional"),
-    memoryBytes: Number(one("memory")) * 1024 || undefined,
     disks: all("free").flatMap((line) => {
       const [, kib, folder] = /^(-?\d+) (.+)/.exec(line) ?? [];
       return folder === undefined ? [] : [{ folder, freeBytes: Number(kib) * 1024 }];

@@ -41,9 +41,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 const OPTIONAL_PACKAGES: Readonly<Record<string, string>> = {
   libatomic1: "ldconfig -p | grep -qF libatomic.so.1",
-  // Debian 12 names the program `wireguard`.
-  "wireguard-go":
-    "[ -d /sys/module/wireguard ] || modprobe -nq wireguard || has wireguard-go || has wireguard",
+  "wireguard-go": "[ -d /sys/module/wireguard ] || modprobe -nq wireguard || has wireguard-go",
   "wireguard-tools": "has wg",
 };
 
@@ -74,7 +72,6 @@ echo "addresses=$(hostname -I 2>/dev/null)"
 ! has apt-get || echo apt=yes
 ${reportPackages("missing", PACKAGES)}
 ${reportPackages("optional", OPTIONAL_PACKAGES)}
-sed -n 's/^MemTotal: *\\([0-9]*\\).*/memory=\\1/p' /proc/meminfo
 for folder in /usr/local /var/lib; do echo "free=$(free_kib $folder) $folder"; done
 sed -n 's/^ *[0-9]*: [0-9A-F]*:\\([0-9A-F]*\\) [0-9A-F:]* 0A .*/port=\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || true
 sed -n 's/^  "version": "\\(.*\\)",$/version=sagong \\1/p' ${PROGRAM_DIR}/package.json 2>/dev/null ||

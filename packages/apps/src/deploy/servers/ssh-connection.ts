@@ -12,7 +12,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { delay, quoteIfNeeded } from "@sagong/base";
+import { delay, quoteIfNeeded, untilAborted } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 
 import { type Io, isInstalled, waitForExit, withTerminal } from "@sagong/base/terminal";
@@ -97,7 +97,7 @@ export class SshConnection {
       connection.#master.stdout.on("data", () => READY.test(connection.#out()) && resolve());
     });
     // ssh may ask for a password, or whether to trust the server.
-    await withTerminal(io, () => untilAborted(Promise.race([ready, connection.#exit]), io.signal));
+    await withTerminal(io, () => unlessAborted(Promise.race([ready, connection.#exit]), io.signal));
     if (READY.test(connection.#out())) return connection;
     await connection.close();
     io.signal.throwIfAborted();
@@ -184,7 +184,7 @@ export class SshConnection {
     const failure = new Promise<never>((_, reject) => void input.once("error", reject));
     input.pipe(client.stdin).on("error", () => input.destroy()); // The exit code tells the reason.
     // The shared connection holds the client's output open until the remote command ends.
-    const code = await untilAborted(Promise.race([waitForExit(client), failure]), signal);
+    const code = await unlessAborted(Promise.race([waitForExit(client), failure]), signal);
     client.kill();
     for (const stream of client.stdio) stream?.destroy();
     signal.throwIfAborted();
@@ -211,19 +211,12 @@ If you reinstalled it, remove the old key: ssh-keygen -f ${quoteIfNeeded(file)} 
 Then run \`ssh ${destination}\`, compare the fingerprint with that in your provider's console, and repeat this command`;
 }
 
-/** Resolves with undefined if the signal comes first. Leaves no listener behind. */
-async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  let stop: (() => void) | undefined;
-  const stopped = new Promise<undefined>((resolve) => {
-    stop = () => resolve(undefined);
-    if (signal.aborted) stop();
-    signal.addEventListener("abort", stop);
+/** Resolves with undefined if the signal comes first, so that the caller can clean up. */
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return untilAborted(work, signal).catch((error: unknown) => {
+    if (signal.aborted) return undefined;
+    throw error;
   });
-  try {
-    return await Promise.race([work, stopped]);
-  } finally {
-    if (stop) signal.removeEventListener("abort", stop);
-  }
 }
 
 /** Returns a function that gives the end of the text so far. */
