@@ -22,7 +22,7 @@ export const closedServers: Step = async (journey) => {
 };
 
 export async function scanTcp({ site }: Journey, server: TestServer): Promise<readonly number[]> {
-  const scan = `nmap -n -Pn -sS -p- --min-rate=20000 --max-retries=1 ${server.publicAddress}`;
+  const scan = `nmap -n -Pn -sS -p- --min-rate=20000 ${server.publicAddress}`;
   return portsIn(await site.laptop.runOrThrow(scan, { timeoutMs: TOOL_MS }), /^(\d+)\/tcp +open/gm);
 }
 
@@ -33,9 +33,7 @@ async function scanUdp({ site }: Journey, server: TestServer): Promise<readonly 
   await server.runOrThrow(`nft 'add table ip scan; add set ip scan ports { type inet_service; flags dynamic; }
     add chain ip scan last { type filter hook input priority 1000; }
     add rule ip scan last ip saddr ${LAPTOP_ADDRESS} udp sport != 53 add @ports { udp dport }'`);
-  await site.laptop.runOrThrow(
-    `nmap -n -Pn -sU --max-retries=0 --max-rtt-timeout=200ms -p ${ports.join()} ${server.publicAddress}`,
-  );
+  await site.laptop.runOrThrow(`nmap -n -Pn -sU -p ${ports.join()} ${server.publicAddress}`);
   const passed = await server.runOrThrow("nft list set ip scan ports && nft delete table ip scan");
   // A forwarded DNS question has a port for a moment.
   const lasting = portsIn(await server.runOrThrow("ss -Hlun"), /:(\d+) /g);
