@@ -1,5 +1,5 @@
 /** Describes an option in help texts, with its choices and its default as users write them. */
-import type { Option } from "commander";
+import { Option } from "commander";
 
 const UNITS: readonly (readonly [string, number])[] = [
   ["h", 3_600_000],
@@ -8,6 +8,12 @@ const UNITS: readonly (readonly [string, number])[] = [
 ];
 
 type DefaultValue = string | number | boolean | readonly string[];
+
+/** A flag whose `values` the help lists and the shell completes. Its command checks the value. */
+export function valuesOption(flags: string, about: string, values: readonly string[]): Option {
+  const description = `${about}: ${values.slice(0, -1).join(", ")} or ${values.at(-1)}`;
+  return Object.assign(new Option(flags, description), { values });
+}
 
 export function optionDescription(option: Option): string {
   const { description, argChoices } = option;

@@ -16,9 +16,6 @@ export interface Completion {
 type Offer = readonly Candidate[] | "files";
 
 const PATH_NAME = /file|folder|path|dir|archive|module/i;
-/** The values that a description lists: `output format: json, yaml or name`. */
-const LISTED =
-  /(?::|\bby) ((?:[-a-z]+(?:=<\w+>)?, )*[-a-z]+(?:=<\w+>)? or [-a-z]+(?:=<\w+>)?)(?:$|[,;]| \()/;
 
 export async function completeLine({ words, current }: TypedLine, io: Io): Promise<Completion> {
   // The words after `--` belong to another program.
@@ -60,11 +57,8 @@ async function offerAt(place: Place, current: string, io: Io): Promise<Offer> {
 }
 
 async function offerValues(option: Option, place: Place, io: Io): Promise<Offer> {
-  const { argChoices, flags, long, description } = option;
-  const listed = LISTED.exec(description)?.[1]
-    ?.replaceAll(/<\w+>/g, "")
-    .split(/, | or /);
-  const choices = argChoices ?? listed;
+  const { argChoices, flags, long, values }: Option & { values?: string[] } = option;
+  const choices = argChoices ?? values?.map((value) => value.replace(/<\w+>$/, ""));
   if (choices) return choices.map((value) => ({ value }));
   if (PATH_NAME.test(flags.slice(flags.indexOf("<")))) return "files";
   if (/<services?\b/.test(flags)) return offerServices(place, io);

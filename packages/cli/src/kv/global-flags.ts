@@ -5,7 +5,10 @@
  */
 import { parseGoBoolean } from "@sagong/base";
 import { type Command as Program, Option } from "commander";
+import { valuesOption } from "../option-description.js";
 import { KV_EXIT, KvError } from "./kv-error.js";
+
+const FORMATS = ["simple", "json", "table", "fields", "protobuf"];
 
 export interface GlobalFlags {
   readonly endpoints: string;
@@ -38,15 +41,8 @@ export function addGlobalFlags(program: Program): Program {
       "addresses of the members: host:port or URL, comma-separated",
       "127.0.0.1:2379",
     )
-    .option(
-      "-w, --write-out <format>",
-      "output format: simple, json, table, fields or protobuf",
-      "simple",
-    )
-    .option(
-      "-o, --output <format>",
-      "the same as --write-out: simple, json, table, fields or protobuf",
-    )
+    .addOption(valuesOption("-w, --write-out <format>", "output format", FORMATS).default("simple"))
+    .addOption(valuesOption("-o, --output <format>", "the same as --write-out", FORMATS))
     .on("option:output", (format: string) => program.setOptionValue("writeOut", format))
     .option("--hex", "print keys, values and member IDs as hexadecimal")
     .option(

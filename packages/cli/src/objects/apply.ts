@@ -26,6 +26,7 @@ import { type FoundObject, printObjects } from "./output/print-objects.js";
 import * as common from "../session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { option, switchOption } from "../session/kubectl-flags.js";
+import { valuesOption } from "../option-description.js";
 import { objectCommand } from "../session/session.js";
 
 interface ApplyFlags extends FileFlags {
@@ -71,7 +72,11 @@ export const applyCommand: Command = objectCommand<ApplyFlags>({
     common.output,
     common.dryRun,
     option("--field-manager <name>", "name of the manager that owns the changed fields"),
-    option("--validate <how>", "how to handle unknown fields: strict, warn or ignore", "strict"),
+    valuesOption("--validate <how>", "how to handle unknown fields", [
+      "strict",
+      "warn",
+      "ignore",
+    ]).default("strict"),
     common.recursive,
     switchOption("--atomic", "apply all objects in one transaction, or none"),
     switchOption("--server-side", "merge the changes on the server"),

@@ -24,6 +24,7 @@ import {
   option,
   switchOption,
 } from "../session/kubectl-flags.js";
+import { valuesOption } from "../option-description.js";
 import { objectCommand } from "../session/session.js";
 
 interface DeleteFlags extends SelectionFlags {
@@ -73,11 +74,11 @@ export const deleteCommand: Command = objectCommand<DeleteFlags>({
       parseSignedInteger,
       -1,
     ),
-    option(
-      "--cascade <how>",
-      "how to handle dependent objects: background, foreground or orphan",
+    valuesOption("--cascade <how>", "how to handle dependent objects", [
       "background",
-    ),
+      "foreground",
+      "orphan",
+    ]).default("background"),
     common.dryRun,
     common.all,
     common.allNamespaces,

@@ -24,6 +24,7 @@ import { type FoundObject, printObjects } from "./output/print-objects.js";
 import { rowState, tableLines, type TableView } from "./output/print-table.js";
 import * as common from "../session/common-options.js";
 import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.js";
+import { valuesOption } from "../option-description.js";
 import { parseTargets, type Target } from "../session/resource-arguments.js";
 import { clusterFlagsText, objectCommand } from "../session/session.js";
 import { watchTarget } from "./watch-target.js";
@@ -67,10 +68,14 @@ export const getCommand: Command = objectCommand<GetFlags>({
   options: [
     option("-l, --selector <query>", "select objects by labels: a=b,c in (d,e),!f"),
     option("--field-selector <query>", "select objects by fields: status.phase=Running"),
-    option(
-      "-o, --output <format>",
-      "output format: wide, json, yaml, name, jsonpath=<template> or custom-columns=<spec>",
-    ),
+    valuesOption("-o, --output <format>", "output format", [
+      "wide",
+      "json",
+      "yaml",
+      "name",
+      "jsonpath=<template>",
+      "custom-columns=<spec>",
+    ]),
     option("--no-headers", "omit the table header"),
     option("-L, --label-columns <labels>", "labels to show as columns", collectCommaSeparated),
     option("--sort-by <path>", "sort by this field, such as {.metadata.name}"),

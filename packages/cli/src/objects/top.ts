@@ -6,6 +6,7 @@ import { printJson, type ReportFlags, reportFormatOption } from "../report-forma
 import * as common from "../session/common-options.js";
 import { CommandError, type Session } from "@sagong/client/session";
 import { option, switchOption } from "../session/kubectl-flags.js";
+import { valuesOption } from "../option-description.js";
 import { objectCommand } from "../session/session.js";
 import {
   type MeasuredNode,
@@ -45,7 +46,7 @@ export const topCommand: Command = objectCommand<TopFlags>({
   ],
   options: [
     common.selector,
-    option("--sort-by <what>", "sort by cpu or memory, highest usage first"),
+    valuesOption("--sort-by <what>", "show the highest usage first", ["cpu", "memory"]),
     option("--no-headers", "omit the table header"),
     switchOption("-A, --all-namespaces", "show the pods of all namespaces"),
     switchOption("--containers", "show the containers of each pod"),

@@ -1,6 +1,7 @@
 /** Flags that several commands about objects share. */
 import type { Option } from "commander";
 import { collectCommaSeparated, option, switchOption } from "./kubectl-flags.js";
+import { valuesOption } from "../option-description.js";
 
 export const selector: Option = option(
   "-l, --selector <query>",
@@ -23,13 +24,10 @@ export const manifestFiles: Option = option(
   collectCommaSeparated,
 );
 export const recursive: Option = switchOption("-R, --recursive", "also read the subfolders of -f");
-export const output: Option = option(
-  "-o, --output <format>",
-  "output format: json, yaml, name or jsonpath=<template>",
-);
-export const dryRun: Option = option(
-  "--dry-run <where>",
-  "dry-run mode: none, client or server",
+const FORMATS = ["json", "yaml", "name", "jsonpath=<template>"];
+export const output: Option = valuesOption("-o, --output <format>", "output format", FORMATS);
+const DRY_RUNS = ["none", "client", "server"];
+export const dryRun: Option = valuesOption("--dry-run <where>", "dry-run mode", DRY_RUNS).default(
   "none",
 );
 export const container: Option = option(

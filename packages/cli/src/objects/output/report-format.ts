@@ -3,10 +3,13 @@ import { prettyJson } from "@sagong/api/codec";
 import { yamlText } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import type { Option } from "commander";
-import { option } from "../../session/kubectl-flags.js";
+import { valuesOption } from "../../option-description.js";
 import { parseResultFormat } from "./output-format.js";
 
-export const REPORT_OPTION: Option = option("-o, --output <format>", "output format: json or yaml");
+export const REPORT_OPTION: Option = valuesOption("-o, --output <format>", "output format", [
+  "json",
+  "yaml",
+]);
 
 export function checkReportFormat(output: string | undefined): void {
   const format = parseResultFormat(output);
