@@ -12,3 +12,4 @@ export type { NodeFit } from "./placement/check-placement.js";
 export { parsePortHolder } from "./pods/port-help.js";
 export { mergeSimilarAnswers } from "./similar-answers.js";
 export type { UrlQuestion } from "./explain-url.js";
+export { type Manager, managerOf, managerText } from "./owners/manager-of.js";
