@@ -10,7 +10,17 @@ const objectNamed = (name: string, resourceVersion: string): object => ({
   metadata: { name, resourceVersion },
 });
 
-it("watch() lists the objects in pages if the server refuses to send initial events", async () => {
+const failure = (code: number, reason: string): object => ({
+  kind: "Status",
+  status: "Failure",
+  reason,
+  code,
+});
+
+it.for([
+  ["an old server", 422, failure(422, "Invalid")],
+  ["a server on an old etcd", 200, { type: "ERROR", object: failure(500, "InternalError") }],
+] as const)("watch() lists in pages if %s refuses initial events", async ([, status, refusal]) => {
   const asked: string[] = [];
   const server = createServer((request, response) => {
     const { searchParams: query } = new URL(request.url ?? "", "http://server");
@@ -23,17 +33,7 @@ it("watch() lists the objects in pages if the server refuses to send initial eve
         ? `watch ${query.get("resourceVersion")}`
         : `list ${query.get("continue")}`,
     );
-    if (query.has("sendInitialEvents")) {
-      const message =
-        "resourceVersionMatch: Forbidden: resourceVersionMatch is forbidden for watch";
-      return answer(422, {
-        kind: "Status",
-        status: "Failure",
-        reason: "Invalid",
-        message,
-        code: 422,
-      });
-    }
+    if (query.has("sendInitialEvents")) return answer(status, refusal);
     if (query.get("watch")) return answer(200, { type: "MODIFIED", object: objectNamed("a", "8") });
     if (query.has("continue")) {
       return answer(200, { metadata: { resourceVersion: "7" }, items: [objectNamed("b", "6")] });

@@ -83,10 +83,16 @@ export class RestObjectClient implements ObjectClient {
   ): AsyncGenerator<WatchEvent<Stored<T>>> {
     if (!options.sendInitialEvents) return yield* this.#watch(resource, options);
     if (!this.#listsFirst) {
+      let hasEvents = false;
       try {
-        return yield* this.#watch(resource, options);
+        for await (const event of this.#watch(resource, options)) {
+          hasEvents = true;
+          yield event;
+        }
+        return;
       } catch (error) {
-        if (!isApiError(error, "Invalid")) throw error;
+        // kube-apiserver reports an internal error if its etcd is older than 3.4.31 or 3.5.13.
+        if (hasEvents || !isApiError(error, "Invalid", "InternalError")) throw error;
         this.#listsFirst = true;
       }
     }
