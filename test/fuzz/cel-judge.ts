@@ -5,23 +5,15 @@
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
-import { request, type RequestOptions } from "node:https";
+import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { pathToFileURL } from "node:url";
 import { hasCode } from "@sagong/base";
 import { EtcdProcess } from "../support/etcd-process.js";
+import { createKubeApiServer, type KubeApiServer } from "../support/kube-apiserver.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-
-interface Server {
-  readonly url: string;
-  readonly options: RequestOptions;
-  readonly headers: Readonly<Record<string, string>>;
-  start(options: { readonly binary: string; readonly endpoints: readonly string[] }): Promise<void>;
-  stop(): Promise<void>;
-}
 
 interface Status {
   readonly message?: string;
@@ -32,9 +24,6 @@ interface Status {
 
 const RULES_PER_REQUEST = 40;
 const BINARY = join(repositoryRoot(), ".tools/kube-apiserver");
-const STARTER = pathToFileURL(
-  join(repositoryRoot(), "scripts/verify/compare/kube-apiserver.mjs"),
-).href;
 
 /** Returns the error of each rule, or "" if it holds. Rules that were not judged are missing. */
 export async function evaluateRulesOnServer(
@@ -44,11 +33,8 @@ export async function evaluateRulesOnServer(
   const program = findTool("etcd");
   if (!existsSync(BINARY)) console.log("skipped: the comparison needs kube-apiserver");
   if (!program || !existsSync(BINARY)) return verdicts;
-  const { KubeApiServer } = (await import(STARTER)) as {
-    KubeApiServer: new (folder: string) => Server;
-  }; // Our script.
   const folder = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
-  const [etcd, server] = [new EtcdProcess(), new KubeApiServer(folder)];
+  const [etcd, server] = [new EtcdProcess(), await createKubeApiServer(folder)];
   try {
     await etcd.start(program);
     await server.start({ binary: BINARY, endpoints: [`http://${etcd.endpoint}`] });
@@ -78,7 +64,7 @@ function ignoreConnectionClosed(error: unknown): undefined {
 
 /** Returns undefined if the definition is refused for a reason unrelated to any rule. */
 async function errorsOf(
-  server: Server,
+  server: KubeApiServer,
   rules: readonly string[],
 ): Promise<Map<string, string> | undefined> {
   const field = (rule: string): object => ({

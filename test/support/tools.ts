@@ -18,6 +18,7 @@ export type Tool =
   | "etcd"
   | "etcdctl"
   | "fish"
+  | "kube-apiserver"
   | "kube-controller-manager"
   | "kube-scheduler"
   | "newuidmap"

@@ -15,6 +15,7 @@ export {
 } from "./layout/check-ports.js";
 export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
+export { claimPodRange } from "./layout/claim-pod-range.js";
 export {
   readMachineRecord,
   recordedSimulatedNodes,

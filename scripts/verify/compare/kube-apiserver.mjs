@@ -21,6 +21,7 @@ export class KubeApiServer {
   options = { rejectUnauthorized: false };
   headers = { authorization: `Bearer ${TOKEN}` };
   #folder;
+  /** @type {(signal: NodeJS.Signals) => Promise<void>} */
   #end = async () => {};
 
   /** @param {string} folder for its keys and its log */
@@ -67,10 +68,10 @@ export class KubeApiServer {
     closeSync(log);
     await once(started, "spawn"); // Rejects if the program does not exist.
     this.pid = started.pid ?? 0;
-    this.#end = async () => {
-      if (started.exitCode !== null) return;
+    this.#end = async (signal) => {
+      if (started.exitCode !== null || started.signalCode !== null) return;
       const exited = once(started, "exit");
-      started.kill("SIGTERM");
+      started.kill(signal);
       await exited;
     };
     this.url = `https://127.0.0.1:${port}`;
@@ -103,8 +104,8 @@ export class KubeApiServer {
     return answer.statusCode;
   }
 
-  /** Ends the process, if it runs. */
-  stop() {
-    return this.#end();
+  /** Ends the process, if it runs. @param {NodeJS.Signals} [signal] */
+  stop(signal = "SIGTERM") {
+    return this.#end(signal);
   }
 }
