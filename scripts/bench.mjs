@@ -20,4 +20,5 @@ await runNamedScript("bench", {
   pods: "the time from an image to a running container, with each runtime (Linux, root)",
   network: "the cost of services and ingresses, and of endpoints that change (Linux, root)",
   console: "the web console with 50,000 pods that change: times, frames and memory",
+  answers: "the CPU time of `why` and `plan` with 10,000 pods",
 });

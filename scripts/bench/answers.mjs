@@ -1,0 +1,78 @@
+// @ts-check
+/** `npm run bench -- answers`: measures the CPU time of `why` and `plan` in a large cluster. */
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { promisify } from "node:util";
+import { bundleProgram } from "../build/bundled-program.mjs";
+import { readCommandLine } from "../lib/command-line.mjs";
+import { prepare, root } from "../lib/prepare.mjs";
+import { median } from "./shared/statistics.mjs";
+
+const HELP = `npm run bench -- answers [flags]
+
+  Fills an API server with deployments of ten ready pods, each with a service, a config map and a
+  secret. Prints the median CPU time of each command's process, with its start and all its threads.
+
+  --pods N        number of pods (default 10000)
+  --namespaces N  number of namespaces (default 50)
+  --runs N        runs of each command (default 5)
+  --keep          keep the server until Ctrl-C, for profiling
+  --no-build      use the existing build`;
+
+const { flags } = readCommandLine(HELP, {
+  pods: { type: "whole", default: 10_000 },
+  namespaces: { type: "whole", default: 50 },
+  runs: { type: "whole", default: 5, min: 0 },
+  keep: { type: "boolean" },
+  "no-build": { type: "boolean" },
+});
+if (!flags["no-build"]) prepare();
+await bundleProgram();
+// Imported after the build, which creates these modules.
+const { realClock } = await import("@sagong/base/real");
+const { connectAsAdmin } =
+  await import("../../packages/orchestrator/dist/layout/write-kubeconfigs.js");
+const { BenchmarkServer } = await import("./api/api-server.mjs");
+const { createApps, deploymentOf } = await import("./answers/create-apps.mjs");
+
+const COMMANDS = [
+  "why pod/web-0-a-0",
+  "why deployment/web-0",
+  "why service/web-0",
+  "plan -f new-image.json",
+];
+const PRINT_CPU = `data:text/javascript,process.on("exit", () => console.error(JSON.stringify(process.cpuUsage())))`;
+
+const folder = mkdtempSync(`${tmpdir()}/sagong-bench-answers-`);
+const kubeconfig = `${folder}/kubeconfig`;
+const server = await BenchmarkServer.start({ folder, profile: undefined, checkout: undefined }, 1);
+try {
+  const { client } = connectAsAdmin(kubeconfig, realClock());
+  await createApps(client, flags).finally(() => client.close());
+  const changed = deploymentOf("team-0", "web-0", "registry.example/web:2");
+  writeFileSync(`${folder}/new-image.json`, JSON.stringify(changed));
+  console.log(`Pods: ${flags.pods}; namespaces: ${flags.namespaces}; KUBECONFIG=${kubeconfig}`);
+  for (const command of flags.runs > 0 ? COMMANDS : []) {
+    const seconds = [];
+    for (let run = 0; run < flags.runs; run++) seconds.push(await measureCpuSeconds(command));
+    console.log(`${command.padEnd(24)} ${median(seconds).toFixed(2)} s`);
+  }
+  if (flags.keep) await once(process, "SIGINT");
+} finally {
+  await server.stop();
+  rmSync(folder, { recursive: true, force: true });
+}
+
+/** Rejects if the command fails. @param {string} command */
+async function measureCpuSeconds(command) {
+  const program = ["--import", PRINT_CPU, `${root}packages/cli/bin/sagong.mjs`];
+  const { stderr } = await promisify(execFile)(
+    process.execPath,
+    [...program, ...command.split(" "), "-n", "team-0"],
+    { cwd: folder, env: { ...process.env, KUBECONFIG: kubeconfig } },
+  );
+  const { user, system } = JSON.parse(stderr.trim().split("\n").at(-1) ?? "");
+  return (user + system) / 1e6;
+}
