@@ -56,8 +56,13 @@ async function status(
     readClusterStatus(session, { namespace, maxPods: MAX_PODS }),
     namespace === undefined ? readClusterUsage(calls) : undefined,
   ]);
-  const changes = await readLatestChanges(session, { namespace: found.namespace, limit: CHANGES });
-  const report = { server, ...found, usage, changes };
+  const unchecked = new Set(found.unchecked);
+  const changes = await readLatestChanges(session, {
+    namespace: found.namespace,
+    limit: CHANGES,
+    onUnchecked: (phrase) => unchecked.add(phrase),
+  });
+  const report = { server, ...found, unchecked: [...unchecked], usage, changes };
   const view = { style: styleOf(io), nowMs: clock.wallMs(), columns: io.columns };
   const hint = (text: string): string => rewriteCommandHints(text, io.env);
   io.out(output === "json" ? prettyJson(report) : statusText(report, { ...view, hint, hintFlags }));

@@ -161,10 +161,11 @@ async function explainNamed(
     await forEachObject(chosen, async (object) => {
       const { resource, namespace = "", name } = object;
       const key = resource.namespaced ? { namespace, name } : { name };
-      const found = await inquiry.why(resource, key).catch(async (error: unknown) => {
+      const found = await inquiry.whyEvenIfDeleted(resource, key).catch(async (error: unknown) => {
         throw await withNotFoundHint(error, object, session);
       });
-      for (const one of found.unseen) unseen.add(one);
+      // A single answer is always shown, and has its own list.
+      if (chosen.length > 1 || !view) for (const one of found.unseen) unseen.add(one);
       answers.push(found.answer);
     });
   } finally {
@@ -241,7 +242,9 @@ async function hintFor(
   { resource, namespace, name }: ChosenObject,
   { calls }: Pick<Session, "calls">,
 ): Promise<string | undefined> {
-  const found = (await calls.list(resource, {})).items.map(({ metadata }) => metadata);
+  const found = (await calls.list(resource, { onlyMetadata: true })).items.map(
+    ({ metadata }) => metadata,
+  );
   const elsewhere = found.find((one) => one.name === name);
   if (elsewhere?.namespace !== undefined)
     return `it exists in another namespace: -n ${elsewhere.namespace}`;

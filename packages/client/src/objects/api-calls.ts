@@ -30,6 +30,8 @@ export interface ListCall {
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
   readonly includeObject?: "Object" | undefined;
+  /** Makes `list()` ask for the objects' metadata only. */
+  readonly onlyMetadata?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -81,6 +83,8 @@ const CHUNK = 500;
 const NEXT_ROWS = 5_000;
 const AS_TABLE =
   "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,application/json";
+const AS_METADATA =
+  "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io,application/json";
 const PATCH_TYPES = {
   json: "application/json-patch+json",
   merge: "application/merge-patch+json",
@@ -159,6 +163,7 @@ export class ApiCalls {
         method: "GET",
         path,
         signal: call.signal,
+        ...(call.onlyMetadata && { accept: AS_METADATA }),
       })) as ObjectList<Stored>;
       parts.push(part);
       next = part.metadata.continue;

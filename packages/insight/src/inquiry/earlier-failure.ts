@@ -1,5 +1,5 @@
 /** Adds the last lines of a failed pod to its workload's answer, after the pod was deleted. */
-import { ifFound, JOBS, type KubeObject } from "@sagong/api";
+import { ifFound, isApiError, JOBS, type KubeObject } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { humanDuration } from "@sagong/api/meta";
 import { errorCauseLines } from "@sagong/base";
@@ -45,15 +45,20 @@ async function explainLastFailure(
     if (!failure) continue;
     const { namespace = "", name: pod } = before.pod.metadata;
     const { container, run, text } = failure;
-    const lines = await readLog(before.calls, { namespace, pod, container, runs: [run] });
+    const lines = await readLog(before.calls, { namespace, pod, container, runs: [run] }).catch(
+      (error: unknown) => {
+        if (isApiError(error)) return undefined;
+        throw error;
+      },
+    );
     const agoMs = Math.max(0, session.clock.wallMs() - deletedAtMs);
     const when = Number.isNaN(agoMs) ? "" : ` ${humanDuration(agoMs)} ago`;
     return {
       about: `pod/${pod}`,
       // Other workloads have replaced the pod, so it is no cause of their present state.
       isWell: !isFailedJob(workload),
-      text: `had failed before it was deleted${when}: container ${container} ${text}`,
-      evidence: errorCauseLines(lines),
+      text: `had failed before it was deleted${when}: container ${container} ${text}${lines ? "" : "; its log cannot be read"}`,
+      evidence: errorCauseLines(lines ?? []),
     };
   }
   return undefined;

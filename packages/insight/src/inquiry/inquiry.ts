@@ -1,10 +1,11 @@
 /** Explains an object. Reads the required data from the API server step by step. */
-import { isApiError, NODES, type ObjectKey } from "@sagong/api";
+import { isApiError, NODES, type ObjectKey, SECRETS } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import {
   ObjectError,
   objectEvents,
   type ObjectSession,
+  openPastSession,
   type ServerResource,
 } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
@@ -22,6 +23,9 @@ import { readLog } from "./read-log.js";
 import { readNodeHeadroom } from "./read-node-room.js";
 import { loadPatternCompiler } from "@sagong/network/ingress/routes";
 import { explainUrl, type UrlQuestion } from "../why/explain-url.js";
+import { findDeletionRequest } from "../why/broken-reference.js";
+import { explainByLeftEvents, explainDeleted } from "../why/changes/explain-deleted.js";
+import { isForeignServer } from "./is-foreign-server.js";
 
 export interface InquiryResult {
   readonly answer: Answer;
@@ -42,6 +46,7 @@ export interface SurveyResult {
 export class Inquiry {
   readonly #session: InquirySession;
   readonly #replies = new Map<string, Reply>();
+  #isForeign: Promise<boolean> | undefined;
 
   constructor(session: InquirySession) {
     this.#session = session;
@@ -50,31 +55,66 @@ export class Inquiry {
   /** Explains an object. Rejects with `ApiError` if it does not exist. */
   async why(resource: ServerResource, key: ObjectKey): Promise<InquiryResult> {
     const object = await this.#session.calls.get(resource, key);
-    const answer = await this.#gather((facts) => explain(facts, resource, object));
-    const complete = await withEarlierFailure(this.#session, object, answer);
+    const answer = await this.gather((facts) => explain(facts, resource, object));
+    const complete = (await this.isForeign())
+      ? answer
+      : await withEarlierFailure(this.#session, object, answer);
     return { answer: complete, unseen: listDeniedReads(this.#replies) };
+  }
+
+  /** Like `why()`, but explains a deleted object by the history, or else by the events that it left. */
+  async whyEvenIfDeleted(resource: ServerResource, key: ObjectKey): Promise<InquiryResult> {
+    try {
+      return await this.why(resource, key);
+    } catch (error) {
+      if (!isApiError(error, "NotFound") || this.#session.calls.pastRevision !== undefined)
+        throw error;
+      const answer =
+        (await this.#explainLastState(resource, key)) ??
+        (await this.gather((facts) => explainByLeftEvents(facts, resource, key)));
+      if (!answer) throw error;
+      return { answer, unseen: listDeniedReads(this.#replies) };
+    }
+  }
+
+  async #explainLastState(resource: ServerResource, key: ObjectKey): Promise<Answer | undefined> {
+    const deletion = await this.gather((facts) => findDeletionRequest(facts, resource, key));
+    if (!deletion) return undefined;
+    try {
+      const past = await openPastSession(this.#session, String(deletion.revision - 1));
+      const { answer } = await new Inquiry(past).why(resource, key);
+      return explainDeleted(answer, deletion, this.#session.clock.wallMs());
+    } catch (error) {
+      if (isApiError(error, "Expired")) return undefined; // The history begins with the deletion.
+      throw error;
+    }
   }
 
   /** Follows the way of a request through the cluster's objects. Sends nothing to the URL. */
   async whyUrl(url: UrlQuestion): Promise<Answer> {
     const compile = await loadPatternCompiler();
-    return this.#gather((facts) => explainUrl(facts, url, compile));
+    return this.gather((facts) => explainUrl(facts, url, compile));
   }
 
   /** The workloads whose running pods have other values of a config map or secret in their variables. */
   staleWorkloads(resource: ServerResource, key: ObjectKey): Promise<readonly string[]> {
-    return this.#gather((facts) => findStaleWorkloads(facts, resource, key));
+    return this.gather((facts) => findStaleWorkloads(facts, resource, key));
   }
 
   /** Explains all top-level objects of a namespace, or of the whole cluster. */
   async explainAll(namespace: string | undefined): Promise<SurveyResult> {
-    const { result, unchecked } = await this.#gather((facts) =>
+    const { result, unchecked } = await this.gather((facts) =>
       facts.trackUnchecked(() => explainAll(facts, namespace)),
     );
     return { answers: result, unseen: unchecked };
   }
 
-  #gather<T>(judge: (facts: Facts) => T): Promise<T> {
+  isForeign(): Promise<boolean> {
+    return (this.#isForeign ??= isForeignServer(this.#session.calls));
+  }
+
+  /** Runs a pure function until it has all the data that it asks for. */
+  async gather<T>(judge: (facts: Facts) => T): Promise<T> {
     const { clock, resources, scheduler } = this.#session;
     return gatherFacts(judge, {
       read: (question) => readReply(this.#session, question),
@@ -83,6 +123,7 @@ export class Inquiry {
         profiles: scheduler?.profiles,
         resources: resources.listableResources(),
         inspectCertificate,
+        isForeign: await this.isForeign(),
       },
       replies: this.#replies,
     });
@@ -107,9 +148,9 @@ export async function readReply(session: ObjectSession, question: Question): Pro
     // The server keeps no history for leases.
     const isGone = isApiError(error, "NotFound") || isApiError(error, "Expired");
     if (question.kind === "object" && isGone) return { kind: "objects", items: [] };
+    if (isApiError(error, "Forbidden")) return { kind: "refused", why: errorText(error) };
     if (question.kind === "changes") return { kind: "changes", changes: [] };
     if (question.kind === "edits") return { kind: "edits", edits: [] };
-    if (question.kind === "room") return { kind: "room", room: undefined };
     // The node does not exist, runs another kubelet, or cannot report listeners.
     if (question.kind === "listeners") return { kind: "listeners", listeners: undefined };
     return { kind: "refused", why: errorText(error) };
@@ -120,8 +161,9 @@ async function read(session: ObjectSession, question: Question): Promise<Reply> 
   const { calls } = session;
   switch (question.kind) {
     case "list": {
-      const { namespace, resource, fieldSelector } = question;
-      const { items } = await calls.list(resource, { namespace, fieldSelector });
+      const { resource, ...call } = question;
+      const onlyMetadata = resource.group === "" && resource.kind === SECRETS.kind;
+      const { items } = await calls.list(resource, { ...call, onlyMetadata });
       return { kind: "objects", items };
     }
     case "object":

@@ -8,8 +8,10 @@ import type { ContainerLog } from "../why/facts.js";
  * them.
  */
 const LOG_LINES = 200;
+/** Status codes for a run that never was, or whose log is gone. */
+const NO_SUCH_RUN = [400, 404, 410];
 
-/** Reads the last lines of the first run that has any. */
+/** Reads the last lines of the first run that has any. Rejects with `ApiError` if logs are refused. */
 export async function readLog(
   calls: ObjectSession["calls"],
   { runs, namespace, pod, container }: ContainerLog,
@@ -23,7 +25,7 @@ export async function readLog(
       for await (const line of splitLines(await calls.withoutWarnings().stream(`${path}${query}`)))
         found.push(line);
     } catch (error) {
-      if (!isApiError(error)) throw error; // There was no such run.
+      if (!isApiError(error) || !NO_SUCH_RUN.includes(error.code)) throw error;
     }
     if (found.length > 0) return found;
   }

@@ -63,8 +63,8 @@ async function readWithin(namespace: string, question: Question, calls: ApiCalls
   if (question.kind === "events" && question.about.metadata.namespace === namespace)
     return { kind: "objects", items: await objectEvents({ calls }, question.about) };
   if (question.kind === "list" && question.namespace === namespace) {
-    const { resource, fieldSelector } = question;
-    const list = await ifFound(calls.list(resource, { namespace, fieldSelector }));
+    const { resource, fieldSelector, labelSelector } = question;
+    const list = await ifFound(calls.list(resource, { namespace, fieldSelector, labelSelector }));
     return { kind: "objects", items: list?.items ?? [] };
   }
   if (question.kind !== "object") return REFUSED;

@@ -116,7 +116,7 @@ function keysOf(cause: Answer): readonly string[] {
   const { about, text, field = "", subject, causes = [] } = cause;
   const place = subject?.namespace ?? "";
   const changes = [cause, ...causes].flatMap(({ change, isGuess }) =>
-    change && !isGuess ? `change ${change.revision}` : [],
+    change && !isGuess ? `change ${change.revision || JSON.stringify(change)}` : [],
   );
   // "Ended with exit code 1" says nothing about the cause. The name of an image or object does.
   const namesCulprit = field.endsWith(".image") || cause.missing !== undefined;

@@ -2,7 +2,8 @@
 export type { App } from "./apps.js";
 export { type ClusterStatus, readClusterStatus, type StatusReading } from "./cluster-status.js";
 export type { Incident } from "./incidents.js";
-export { type LatestChange, readLatestChanges } from "./latest-changes.js";
+export type { LatestChange } from "./latest-change.js";
+export { readLatestChanges } from "./latest-changes.js";
 export { explainFailedReleases, readReleases } from "./releases.js";
 export { pressuresOf, stateOf } from "./object-state.js";
 export type { Verdicts } from "./verdicts.js";

@@ -22,7 +22,10 @@ it("names the field that a release has changed, and no digests", async () => {
   };
   const changes = [kept, { resource: DEPLOYMENTS, name: "web", revision: 2, ...versions }];
   // The list needs no other call.
-  const calls = { json: async () => ({ changes }), list: async () => ({ items: [] }) };
+  const calls = {
+    json: async () => ({ changes, gitVersion: "v1.36.0+sagong.0.1.0" }),
+    list: async () => ({ items: [] }),
+  };
   const session = { calls } as unknown as ObjectSession;
   expect(await readLatestChanges(session, { namespace: "shop", limit: 2 })).toMatchObject([
     { text: "spec.template.spec.containers[web].image: one → two" },

@@ -1,13 +1,6 @@
 /** The latest changes by people and programs, each in one line. */
 import { isApiError, qualifiedResource } from "@sagong/api";
-import {
-  KEPT_IMAGES,
-  RELEASE_MANAGER,
-  RELEASED_BY,
-  SERVICE_REVISION,
-  TEMPLATE_DIGEST,
-} from "@sagong/api/extensions";
-import { fieldChangeText } from "@sagong/api/patch";
+import { KEPT_IMAGES, RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
 import { groupBy } from "@sagong/base";
 import {
   ObjectError,
@@ -15,33 +8,32 @@ import {
   type RecentChange,
   readRecentChanges,
 } from "@sagong/client/objects";
-import type { AnswerSubject } from "../why/answer.js";
 import { type ProjectRelease, readReleases } from "./releases.js";
+import { Inquiry } from "../inquiry/inquiry.js";
+import { type ChangesQuery, changeText, type LatestChange } from "./latest-change.js";
+import { traceLatestChanges } from "./trace-latest-changes.js";
 
-export interface LatestChange {
-  readonly subject: AnswerSubject;
-  readonly kind: string;
-  readonly revision: number;
-  readonly time: string | undefined;
-  readonly user: string | undefined;
-  readonly what: RecentChange["what"];
-  /** The release with its workloads, the first changed field, or else the same as `what`. */
-  readonly text: string;
-}
-
-const MAX_TEXT_LENGTH = 48;
 /** Number of changes that are read if there are releases, each of which has several. */
 const RELEASE_CHANGES_MAX = 100;
 const KEPT_IMAGES_FIELD = `metadata.annotations.${KEPT_IMAGES}`;
 const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "CronJob"];
-/** Annotations that a release changes together with any other field of its pods. */
-const DIGESTS = [SERVICE_REVISION, TEMPLATE_DIGEST];
 
-/** Latest first. Undefined if the server keeps no history, or if the user may not read it. */
+/**
+ * Latest first. Reads Sagong's history, or the traces of changes on any other server. Undefined if
+ * the user may not read the history.
+ */
 export async function readLatestChanges(
   session: ObjectSession,
-  query: { readonly namespace: string | undefined; readonly limit: number },
+  query: ChangesQuery,
 ): Promise<readonly LatestChange[] | undefined> {
+  const inquiry = new Inquiry(session);
+  if (query.object || (await inquiry.isForeign())) {
+    const { result, unchecked } = await inquiry.gather((facts) =>
+      facts.trackUnchecked(() => traceLatestChanges(facts, query)),
+    );
+    for (const phrase of unchecked) query.onUnchecked?.(phrase);
+    return result;
+  }
   try {
     const releases = await readReleases(session, query.namespace);
     const limit = releases.length > 0 ? RELEASE_CHANGES_MAX : query.limit;
@@ -52,9 +44,9 @@ export async function readLatestChanges(
       .slice(0, query.limit)
       .flatMap(([key, group]) => ("number" in key ? summarizeRelease(key, group) : summarize(key)));
   } catch (error) {
-    if (error instanceof ObjectError || isApiError(error, "Forbidden", "NotFound"))
-      return undefined;
-    throw error;
+    if (!(error instanceof ObjectError) && !isApiError(error, "Forbidden", "NotFound")) throw error;
+    query.onUnchecked?.(`the latest changes: ${error.message}`);
+    return undefined;
   }
 }
 
@@ -89,11 +81,7 @@ function summarizeRelease(
 }
 
 function summarize(change: RecentChange): LatestChange {
-  const { resource, namespace, name, revision, time, user, what, fields } = change;
-  const telling = fields.filter(({ field }) => !DIGESTS.some((name) => field.includes(name)));
-  const [first, ...others] = what === "changed" ? telling : [];
-  const more = others.length > 0 ? ` and ${others.length} more` : "";
-  const text = first ? `${fieldChangeText(first, MAX_TEXT_LENGTH)}${more}` : what;
+  const { resource, namespace, name, revision, time, user, what } = change;
   const subject = { type: qualifiedResource(resource), namespace, name };
-  return { subject, kind: resource.kind, revision, time, user, what, text };
+  return { subject, kind: resource.kind, revision, time, user, what, text: changeText(change) };
 }

@@ -170,14 +170,12 @@ it("names an object whose rule throws as unchecked, and explains the others", ()
   expect(incidents).toHaveLength(1);
 });
 
-it("reads one log for all pods that crash alike, and no records of Helm", () => {
+it("reads one log for all pods that crash alike, and only the secrets in use", () => {
   const pods = Array.from({ length: 10 }, (_, i) => podOf("web-2", `new-${i}`, CRASHING));
   const { answers, questions } = survey({ objects: rollout(...pods) });
   expect(groupIncidents(answers)[0]?.cause.alike).toHaveLength(9);
   expect(questions.filter((one) => one.startsWith("log of"))).toHaveLength(1);
-  expect(questions.filter((one) => one.startsWith("secrets"))).toEqual([
-    "secrets in all namespaces with type!=helm.sh/release.v1",
-  ]);
+  expect(questions.filter((one) => one.startsWith("secrets"))).toEqual(["secrets default/tls"]);
 });
 
 it("says for how many pods it has not asked the nodes", () => {

@@ -29,7 +29,7 @@ const MAIN_KINDS: readonly Resource[] = [
   JOBS,
   PERSISTENT_VOLUME_CLAIMS,
 ];
-/** Number of objects that are explained in a large cluster. Each reads the pods of its namespace. */
+/** Number of objects that are explained in a large cluster. */
 const MAX_EXPLAINED = 5;
 
 interface PartialQuery {
@@ -43,8 +43,12 @@ export async function explainUnhealthy(
   session: InquirySession,
   { namespace, pods, checkWanted }: PartialQuery,
 ): Promise<{ readonly answers: readonly Answer[]; readonly unseen: readonly string[] }> {
+  const refused: string[] = [];
   const lists = MAIN_KINDS.map(async (resource) =>
-    (await listVisible(session, resource, namespace)).map((object) => ({ resource, object })),
+    (await listVisible(session, resource, namespace, refused)).map((object) => ({
+      resource,
+      object,
+    })),
   );
   const unhealthy = (await Promise.all(lists))
     .flat()
@@ -63,24 +67,27 @@ export async function explainUnhealthy(
   const unseen = [
     `single pods, and all that looks healthy: ${pods} pods are too many${advice}`,
     ...(more > 0 ? [`${more} more objects that look unhealthy`] : []),
+    ...refused.toSorted(),
   ];
   return { answers, unseen };
 }
 
 /**
  * Lists objects with their `kind` and `apiVersion`. Empty if the user may not read them, or if the
- * server does not have the kind.
+ * server does not have the kind. A refusal is added to `refused`.
  */
 export async function listVisible<T extends KubeObject>(
   { calls }: ObjectSession,
   resource: Resource<T>,
   namespace: string | undefined,
+  refused: string[] = [],
 ): Promise<readonly Stored<T>[]> {
   if (namespace !== undefined && !resource.namespaced) return [];
   try {
     const { items } = await calls.list(resource, { namespace });
     return items as readonly Stored<T>[]; // The list is of this resource.
   } catch (error) {
+    if (isApiError(error, "Forbidden")) refused.push(`the ${resource.resource}: forbidden`);
     // For an unknown API group, kube-apiserver sends plain text, which has no reason.
     if (isApiError(error) && (error.code === 403 || error.code === 404)) return [];
     throw error;

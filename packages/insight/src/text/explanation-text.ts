@@ -9,6 +9,7 @@ import type { Incident } from "../status/incidents.js";
 import { allHelp, type Answer, isChange } from "../why/answer.js";
 import type { NodeFit } from "../why/placement/check-placement.js";
 import { styleState } from "./style-state.js";
+import { managerText } from "../why/owners/manager-of.js";
 
 const INDENT = "  ";
 const MAX_AFFECTED = 10;
@@ -53,6 +54,8 @@ function blockText(
   const hidden = affected.length - effects.length;
   return [
     ...linesOf(answer, "", style, rewrite),
+    // The advice for a problem names the manager.
+    ...section("Managed by:", answer.isWell && answer.manager ? [managerText(answer.manager)] : []),
     ...(fits ? ["", nodesText(fits).trimEnd()] : []),
     ...section("It affects:", [
       ...effects.map(({ about, text }) => `${about} ${text}`),
@@ -90,7 +93,7 @@ function linesOf(
 
 /** Styles the command in a piece of advice. It ends at a comma that a space follows. */
 export function styleCommand(advice: string, { command }: Style): string {
-  return advice.replace(/(?<=^|: )(?:npx )?(?:sagong|kubectl) .*?(?=, |; |$)/, command);
+  return advice.replace(/(?<=^|: )(?:npx )?(?:sagong|kubectl|helm) .*?(?=, |; |$)/, command);
 }
 
 /** Shortens a field path: `spec.affinity.podAntiAffinity…[0]`. */

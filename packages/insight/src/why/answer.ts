@@ -4,6 +4,7 @@
  */
 import type { KubeObject, Stored } from "@sagong/api";
 import type { NodeFit } from "./placement/check-placement.js";
+import type { Manager } from "./owners/manager-of.js";
 
 export interface Answer {
   /**
@@ -46,6 +47,8 @@ export interface Answer {
   readonly unchecked?: readonly string[];
   /** The object that `about` names. Undefined if the answer is about something else, such as a URL. */
   readonly subject?: AnswerSubject;
+  /** The tool that applies the object, or a pod's workload. Only the outermost answer names it. */
+  readonly manager?: Manager;
 }
 
 /** Words of `text` that its writers share with the rules that look for them. */
@@ -66,7 +69,12 @@ export interface ReversibleChange {
   /** Revision of the store after the change. */
   readonly revision: number;
   readonly atMs: number;
+  /** Undefined for Sagong's history. Otherwise `revision` is 0, and only `help` can revert it. */
+  readonly source?: ChangeSource;
 }
+
+/** The trace that shows a change on a server without a history. */
+export type ChangeSource = "replicaset" | "controllerrevision" | "helm" | "managedFields";
 
 /**
  * The deepest cause of the first problem, or the answer itself if it has no cause. Guesses do not

@@ -13,7 +13,7 @@ import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { quoteIfNeeded, similarNames } from "@sagong/base";
 import type { ObjectReference } from "../references/object-reference.js";
 import { type Answer, problemAnswer } from "./answer.js";
-import type { Facts } from "./facts.js";
+import type { Facts, PastChange } from "./facts.js";
 import { agoText } from "./moment-text.js";
 
 export interface Referrer {
@@ -116,7 +116,7 @@ export function findDeletionRequest(
   facts: Facts,
   resource: Resource,
   key: ObjectKey,
-): { readonly author: string; readonly ms: number } | undefined {
+): PastChange | undefined {
   const changes = facts.changes(resource, key);
   const at = changes.findLastIndex(({ what }) => what === "deleted");
   const marked = changes.findLastIndex(({ fields }) =>

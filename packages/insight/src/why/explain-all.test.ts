@@ -225,7 +225,7 @@ describe("explainAll() with ready pods", () => {
     const replies = new Map<string, Reply>();
     const answers = judgeCluster(shop(), (facts) => explainAll(facts, undefined), replies);
     expect([...replies.keys()].filter((key) => !/ in all namespaces|^ports of /.test(key))).toEqual(
-      [],
+      ["secrets default/tls"],
     );
     expect(answers[1]?.subject).toEqual({
       type: "deployments.apps",

@@ -63,6 +63,9 @@ import { explainApiServiceCall, explainWebhooks } from "./access/explain-webhook
 import { certificateState } from "./network/explain-certificate.js";
 import { explainQuota } from "./workloads/explain-quota.js";
 import { explainPodProblems } from "./workloads/owned-pods.js";
+import { explainWithoutPods } from "./workloads/explain-without-pods.js";
+import { withManager } from "./owners/with-manager.js";
+import { podTemplate } from "./pods/pod-template.js";
 
 type Explain<Result = Answer> = (facts: Facts, object: Stored) => Result;
 
@@ -113,7 +116,12 @@ const ADDITIONAL: ReadonlyMap<string, Explain<Answer | undefined>> = new Map([
 ]);
 
 export function explain(facts: Facts, resource: Resource, object: Stored): Answer {
-  const { result, unchecked } = facts.trackUnchecked(() => applyRules(facts, resource, object));
+  const { result, unchecked } = facts.trackUnchecked(() => {
+    const found = applyRules(facts, resource, object);
+    if (facts.isPrediction) return found; // A plan names the managers of what it changes.
+    const template = resource.kind === PODS.kind ? podTemplate(facts, object) : undefined;
+    return withManager(found, template ?? { about: found.about, workload: object });
+  });
   const answer = { ...result, subject: subjectOf(resource, object.metadata) };
   const { namespace, name } = object.metadata;
   const home = resource.kind === NAMESPACES.kind ? name : namespace;
@@ -124,8 +132,8 @@ export function explain(facts: Facts, resource: Resource, object: Stored): Answe
 }
 
 function applyRules(facts: Facts, resource: Resource, object: Stored): Answer {
-  const known = BY_RESOURCE.get(qualifiedResource(resource));
-  if (known) return known(facts, object);
+  const known = BY_RESOURCE.get(qualifiedResource(resource))?.(facts, object);
+  if (known) return explainWithoutPods(facts, resource, object) ?? known;
   const isDeleted = object.metadata.deletionTimestamp !== undefined;
   const found = isDeleted
     ? undefined

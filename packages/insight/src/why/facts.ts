@@ -7,6 +7,7 @@ import {
   EVENTS,
   keyText,
   type KubeObject,
+  NODES,
   type ObjectKey,
   qualifiedResource,
   type Resource,
@@ -16,20 +17,33 @@ import {
 import type { Event } from "@sagong/api/gen/core-v1";
 import type { PathExpressionCompiler } from "@sagong/api/kinds";
 import type { FieldChange } from "@sagong/api/patch";
+import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { selectorText } from "@sagong/api/selectors";
 import { formatCount } from "@sagong/base";
 import type { Plugins } from "@sagong/scheduler/framework";
-import { isHelmRecordName, WITHOUT_HELM_RECORDS } from "./helm-records.js";
-import { createLookup, inNamespace, withName } from "./object-index.js";
+import type { ChangeSource } from "./answer.js";
+import {
+  controlledBy,
+  createLookup,
+  inNamespace,
+  selectByLabels,
+  withName,
+} from "./object-index.js";
+
+/** Selectors only save work: a reply may also contain other objects. */
+interface ListFilter {
+  readonly fieldSelector?: string;
+  readonly labelSelector?: string;
+}
 
 export type Question =
-  | {
+  /** A list of secrets has only their metadata. */
+  | (ListFilter & {
       readonly kind: "list";
       readonly resource: Resource;
       /** Namespace of the objects. Default: all namespaces. */
       readonly namespace?: string | undefined;
-      /** Only saves work: a reply may also contain other objects. */
-      readonly fieldSelector?: string;
-    }
+    })
   | { readonly kind: "object"; readonly resource: Resource; readonly key: ObjectKey }
   | { readonly kind: "events"; readonly about: KubeObject }
   | { readonly kind: "log"; readonly of: ContainerLog }
@@ -65,8 +79,12 @@ export interface PodUsage {
 
 /** A change to an object. Status changes are not included. */
 export interface PastChange {
-  /** Revision of the store. */
+  /** Undefined for Sagong's history. */
+  readonly source?: ChangeSource;
+  /** Revision of the store, or 0 with a `source`. */
   readonly revision: number;
+  /** The number of a new template, as in `kubectl rollout history`. */
+  readonly rollout?: number;
   readonly ms: number;
   readonly author: string;
   readonly what: "created" | "changed" | "deleted";
@@ -142,6 +160,8 @@ export interface FactsContext {
   readonly resources?: readonly Resource[];
   /** Whether the objects are those of a fork, in which no cron job comes due. */
   readonly isPrediction?: boolean;
+  /** Whether the API server is not Sagong's. It then has no history and no undo. */
+  readonly isForeign?: boolean;
   readonly compilePath?: PathExpressionCompiler | undefined;
   /** Reads the Base64 data of a TLS secret. Without it, certificates are not checked. */
   readonly inspectCertificate?: CertificateInspector | undefined;
@@ -158,15 +178,21 @@ export class Facts {
   /** Resources that the server can list. */
   readonly resources: readonly Resource[];
   readonly isPrediction: boolean;
+  readonly isForeign: boolean;
   readonly inspectCertificate: FactsContext["inspectCertificate"];
   readonly #compilePath: FactsContext["compilePath"];
   #lacksPathCompiler = false;
   readonly #replies: ReadonlyMap<string, Reply>;
   readonly #open = new Map<string, Question>();
   #survey:
-    | { readonly namespace: string | undefined; readonly askedPods: Map<string, boolean> }
+    | {
+        readonly namespace: string | undefined;
+        readonly askedPods: Map<string, boolean>;
+        readonly unchecked: Set<string>;
+      }
     | undefined;
   #unchecked = new Set<string>();
+  readonly #refusedLists = new Set<string>();
 
   constructor(
     replies: ReadonlyMap<string, Reply>,
@@ -177,12 +203,14 @@ export class Facts {
       compilePath,
       inspectCertificate,
       isPrediction = false,
+      isForeign = false,
     }: FactsContext,
   ) {
     this.#replies = replies;
     this.profiles = profiles;
     this.nowMs = nowMs;
     this.isPrediction = isPrediction;
+    this.isForeign = isForeign;
     this.resources = resources;
     this.#compilePath = compilePath;
     this.inspectCertificate = inspectCertificate;
@@ -212,7 +240,7 @@ export class Facts {
   /** Runs `judge` so that each kind is listed once, instead of reading objects one by one. */
   survey<T>(namespace: string | undefined, judge: () => T): T {
     const askedPods = new Map<string, boolean>();
-    this.#survey = { namespace, askedPods };
+    this.#survey = { namespace, askedPods, unchecked: this.#unchecked };
     const result = judge();
     const more = askedPods.size - MAX_SURVEYED_LISTENERS;
     if (more > 0)
@@ -252,11 +280,38 @@ export class Facts {
   list<T extends KubeObject>(
     resource: Resource<T>,
     namespace?: string,
+    filter: ListFilter = {},
   ): readonly Stored<T>[] | undefined {
-    const reply =
-      this.#surveyedList(resource, namespace) ??
-      this.#replyTo({ kind: "list", resource, namespace });
+    const whole = { kind: "list", resource, namespace } as const;
+    // A fork has its objects in memory, and answers with all of them.
+    const question = this.isPrediction ? whole : { ...whole, ...filter };
+    const reply = this.#surveyedList(resource, namespace) ?? this.#replyTo(question);
+    if (reply?.kind === "refused") this.#refusedLists.add(questionKey(whole));
     return reply?.kind === "objects" ? (reply.items as readonly Stored<T>[]) : undefined; // The reply has this type.
+  }
+
+  /** The objects that a selector matches. The server sends no others. */
+  select<T extends KubeObject>(
+    resource: Resource<T>,
+    namespace: string | undefined,
+    selector: LabelSelector | undefined,
+  ): readonly Stored<T>[] | undefined {
+    const found = this.list(resource, namespace, { labelSelector: selectorText(selector ?? {}) });
+    return found && selectByLabels(found, selector);
+  }
+
+  /** The objects that a workload controls. Empty if they are unknown. */
+  owned<T extends KubeObject>(resource: Resource<T>, owner: KubeObject): readonly Stored<T>[] {
+    const { namespace, uid = "" } = owner.metadata;
+    // A replication controller has a plain map, which gives no filter.
+    const { spec } = owner as { readonly spec?: { readonly selector?: LabelSelector } };
+    const labelSelector = selectorText(spec?.selector ?? {});
+    return controlledBy(this.list(resource, namespace, { labelSelector }) ?? [], uid);
+  }
+
+  /** Whether a rule has asked in vain for these objects, or for some of them. */
+  wasListRefused(resource: Resource, namespace: string | undefined): boolean {
+    return this.#refusedLists.has(questionKey({ kind: "list", resource, namespace }));
   }
 
   /** An object, or "absent" if it does not exist. Undefined if this is unknown. */
@@ -264,8 +319,7 @@ export class Facts {
     resource: Resource<T>,
     key: ObjectKey,
   ): Stored<T> | "absent" | undefined {
-    const isRecord = resource === SECRETS && isHelmRecordName(key.name);
-    const listed = isRecord ? undefined : this.#surveyedList(resource, key.namespace);
+    const listed = this.#surveyedList(resource, key.namespace);
     const reply = listed ?? this.#replyTo({ kind: "object", resource, key });
     if (reply?.kind !== "objects") return undefined;
     const [found] = listed ? withName(reply.items, key.name) : reply.items;
@@ -304,12 +358,14 @@ export class Facts {
 
   /** Changes of an object, oldest first. Empty if the server stores no history. */
   changes(resource: Resource, key: ObjectKey): readonly PastChange[] {
+    if (this.isForeign && !this.isPrediction) return [];
     const reply = this.#replyTo({ kind: "changes", resource, key });
     return reply?.kind === "changes" ? reply.changes : [];
   }
 
   /** Changes and deletions of the last day in all namespaces. Empty if the server stores no history. */
   recentEdits(resource: Resource): readonly PastEdit[] {
+    if (this.isForeign) return [];
     const reply = this.#replyTo({ kind: "edits", resource });
     return reply?.kind === "edits" ? reply.edits : [];
   }
@@ -322,9 +378,17 @@ export class Facts {
 
   /** Listeners of a pod. Undefined if they are unknown. */
   listeners(of: PodLocation): readonly Listener[] | undefined {
+    if (this.isForeign && !this.isPrediction && !this.#hasSagongAgent(of.node)) {
+      this.#noteUnreadable("the ports on which pods listen: a kubelet does not report them");
+      return undefined;
+    }
     if (!this.#mayAskNode(`${of.namespace}/${of.pod}`)) return undefined;
     const reply = this.#replyTo({ kind: "listeners", of });
     return reply?.kind === "listeners" ? reply.listeners : undefined;
+  }
+
+  #hasSagongAgent(name: string): boolean {
+    return this.get(NODES, { name })?.status?.nodeInfo?.kubeletVersion.includes("sagong") ?? false;
   }
 
   /** A survey asks only about the first pods. Repeated questions about one pod count once. */
@@ -342,11 +406,11 @@ export class Facts {
     resource: Resource,
     namespace: string | undefined,
   ): Reply | typeof PENDING | undefined {
-    if (!this.#survey) return undefined;
+    // Secrets are read one by one, so that those which no object names stay unread.
+    if (!this.#survey || resource === SECRETS) return undefined;
     const scope = resource.namespaced ? this.#survey.namespace : undefined;
     if (scope !== undefined && scope !== namespace) return undefined;
-    const filter = resource === SECRETS && { fieldSelector: WITHOUT_HELM_RECORDS };
-    const reply = this.#ask({ kind: "list", resource, namespace: scope, ...filter });
+    const reply = this.#ask({ kind: "list", resource, namespace: scope });
     if (!reply) return PENDING;
     if (reply.kind !== "objects") return undefined;
     if (scope !== undefined || namespace === undefined || !resource.namespaced) return reply;
@@ -357,9 +421,16 @@ export class Facts {
     const reply = this.#ask(question);
     if (reply?.kind === "refused") {
       const why = /\bforbidden\b/i.test(reply.why) ? "forbidden" : reply.why;
-      this.noteUnchecked(`${questionText(question)}: ${why}`);
+      const isOfCluster = this.isSurvey && this.#survey?.namespace === undefined;
+      this.#noteUnreadable(`${questionText(question, isOfCluster)}: ${why}`);
     }
     return reply;
+  }
+
+  /** A survey names it too, because the answers about healthy objects are not shown. */
+  #noteUnreadable(phrase: string): void {
+    this.noteUnchecked(phrase);
+    this.#survey?.unchecked.add(phrase);
   }
 
   #ask(question: Question): Reply | undefined {
@@ -386,19 +457,24 @@ function uncombine(event: Event): Event {
     : event;
 }
 
-function questionText(question: Question): string {
+/** A survey of the cluster would otherwise repeat the text for each namespace. */
+function questionText(question: Question, isOfCluster: boolean): string {
   if (question.kind === "events") return "events";
+  if (question.kind === "log") return "logs";
+  if (question.kind === "listeners") return "the ports on which pods listen";
+  if (question.kind === "changes") return `the history of ${question.resource.resource}`;
   if (question.kind !== "list" && question.kind !== "object") return `the ${questionKey(question)}`;
   const { namespace } = question.kind === "list" ? question : question.key;
-  return `the ${question.resource.resource}${namespace === undefined ? "" : ` of ${namespace}`}`;
+  return `the ${question.resource.resource}${namespace === undefined || isOfCluster ? "" : ` of ${namespace}`}`;
 }
 
 /** Readable key of a question. Equal questions have the same key. */
 export function questionKey(question: Question): string {
   switch (question.kind) {
     case "list": {
-      const { resource, namespace = "all namespaces", fieldSelector } = question;
-      return `${qualifiedResource(resource)} in ${namespace}${fieldSelector ? ` with ${fieldSelector}` : ""}`;
+      const { resource, namespace = "all namespaces", fieldSelector, labelSelector } = question;
+      const filter = [fieldSelector, labelSelector].filter(Boolean).join(" and ");
+      return `${qualifiedResource(resource)} in ${namespace}${filter && ` with ${filter}`}`;
     }
     case "object":
       return `${qualifiedResource(question.resource)} ${keyText(question.key)}`;

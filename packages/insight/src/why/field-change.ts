@@ -3,6 +3,7 @@ import { PODS, qualifiedResource } from "@sagong/api";
 import type { Answer } from "./answer.js";
 import type { Facts } from "./facts.js";
 import { latestChange } from "./pods/recent-change.js";
+import { knownChanges } from "./changes/traced-changes.js";
 
 /** An object that was changed earlier has probably worked since, and something else broke it. */
 const RECENT_MS = 24 * 3_600_000;
@@ -22,13 +23,19 @@ function findFieldChange(facts: Facts, { about, subject, field }: Answer): Answe
   const resource = facts.resources.find((one) => qualifiedResource(one) === subject.type);
   if (!resource || !field?.startsWith("spec.")) return undefined;
   const key = { namespace: subject.namespace, name: subject.name };
-  const last = facts.changes(resource, key).findLast(({ fields }) => fields.length > 0);
+  const last = knownChanges(facts, resource, key).findLast(({ fields }) => fields.length > 0);
   const isSuspect =
     last?.what === "changed" &&
     facts.nowMs - last.ms < RECENT_MS &&
     last.fields.some((one) => isOnSamePath(one.field, field));
   const found = isSuspect ? latestChange(facts, { about, resource, key }) : undefined;
-  return found?.change && { ...found, subject };
+  return (
+    found?.change && {
+      ...found,
+      subject,
+      ...(found.change.source === "managedFields" && { isGuess: true }),
+    }
+  );
 }
 
 /** The history names the items of a list by key, and the rules by index. */

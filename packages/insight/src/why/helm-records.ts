@@ -2,7 +2,3 @@
 
 /** A field selector for all other secrets. */
 export const WITHOUT_HELM_RECORDS = "type!=helm.sh/release.v1";
-
-export function isHelmRecordName(name: string): boolean {
-  return name.startsWith("sh.helm.release.v1.");
-}

@@ -20,7 +20,7 @@ export async function readOverview(
     const resource = session.resources.find(type);
     const place = resource.namespaced ? survey.namespace : undefined;
     const { items } = await session.calls
-      .list(resource, { namespace: place, labelSelector: selector })
+      .list(resource, { namespace: place, labelSelector: selector, onlyMetadata: true })
       .catch((error: unknown) => {
         if (isApiError(error, "Forbidden")) return { items: [] }; // The survey has reported it.
         throw error;

@@ -2,7 +2,6 @@ import { POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
 import { hasEnded } from "@sagong/api/types";
 import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
-import { selectByLabels } from "../object-index.js";
 import { subjectOf } from "../subjects.js";
 
 /** The disruption budgets that keep pods on a node. A survey explains the budgets themselves. */
@@ -11,7 +10,7 @@ export function explainDrainBlockers(facts: Facts, node: string): readonly Answe
   return (facts.list(POD_DISRUPTION_BUDGETS) ?? []).flatMap((budget) => {
     const { metadata, spec, status } = budget;
     if ((status?.disruptionsAllowed ?? 0) > 0) return [];
-    const kept = selectByLabels(facts.list(PODS, metadata.namespace) ?? [], spec?.selector)
+    const kept = (facts.select(PODS, metadata.namespace, spec?.selector) ?? [])
       .filter((pod) => pod.spec?.nodeName === node && !hasEnded(pod))
       .map((pod) => nameOf("pod", pod));
     if (kept.length === 0) return [];

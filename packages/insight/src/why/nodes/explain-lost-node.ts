@@ -52,7 +52,9 @@ function podsText(facts: Facts, { metadata, spec }: Node): string {
     ({ key, effect }) => key === UNREACHABLE && effect === "NoExecute",
   );
   if (taint?.timeAdded === undefined) return "";
-  const pods = facts.list(PODS)?.filter((pod) => pod.spec?.nodeName === metadata.name);
+  const pods = facts
+    .list(PODS, undefined, { fieldSelector: `spec.nodeName=${metadata.name}` })
+    ?.filter((pod) => pod.spec?.nodeName === metadata.name);
   if (!pods) return "";
   if (pods.length === 0) return "; it has no pods";
   const waits = pods.filter(isMovable).map((pod) => {

@@ -26,13 +26,16 @@ import type { Facts } from "../facts.js";
 const caches = new WeakMap<Facts, ClusterCache>();
 const EMPTY = new ClusterCache();
 
-/** Undefined if the server denies access to nodes or pods. The next call changes the result. */
+/** Undefined if the server denies access to a part of it. The next call changes the result. */
 export function clusterOf(facts: Facts, pod: Pod): ClusterView | undefined {
   const cache = caches.get(facts) ?? buildCache(facts);
   if (!cache) return undefined;
   caches.set(facts, cache);
-  cache.storage = usesClaims(pod) ? storageOf(facts, pod.metadata.namespace) : EMPTY.storage;
-  cache.devices = pod.spec?.resourceClaims?.length ? devicesOf(facts) : EMPTY.devices;
+  const storage = usesClaims(pod) ? storageOf(facts, pod.metadata.namespace) : EMPTY.storage;
+  const devices = pod.spec?.resourceClaims?.length ? devicesOf(facts) : EMPTY.devices;
+  if (!storage || !devices) return undefined;
+  cache.storage = storage;
+  cache.devices = devices;
   return cache;
 }
 
@@ -55,10 +58,11 @@ function usesClaims(pod: Pod): boolean {
   return volumeClaimNames(pod).length > 0;
 }
 
-function storageOf(facts: Facts, namespace: string | undefined): StorageView {
-  const claims = facts.list(PERSISTENT_VOLUME_CLAIMS, namespace) ?? [];
-  const volumes = facts.list(PERSISTENT_VOLUMES) ?? [];
-  const classes = facts.list(STORAGE_CLASSES) ?? [];
+function storageOf(facts: Facts, namespace: string | undefined): StorageView | undefined {
+  const claims = facts.list(PERSISTENT_VOLUME_CLAIMS, namespace);
+  const volumes = facts.list(PERSISTENT_VOLUMES);
+  const classes = facts.list(STORAGE_CLASSES);
+  if (!claims || !volumes || !classes) return undefined;
   return {
     claim: (_, name) => claims.find(({ metadata }) => metadata.name === name),
     volume: (name) => volumes.find(({ metadata }) => metadata.name === name),
@@ -69,10 +73,11 @@ function storageOf(facts: Facts, namespace: string | undefined): StorageView {
   };
 }
 
-function devicesOf(facts: Facts): DeviceView {
-  const claims = facts.list(RESOURCE_CLAIMS) ?? [];
-  const classes = facts.list(DEVICE_CLASSES) ?? [];
-  const slices = facts.list(RESOURCE_SLICES) ?? [];
+function devicesOf(facts: Facts): DeviceView | undefined {
+  const claims = facts.list(RESOURCE_CLAIMS);
+  const classes = facts.list(DEVICE_CLASSES);
+  const slices = facts.list(RESOURCE_SLICES);
+  if (!claims || !classes || !slices) return undefined;
   const taken = new Set(claims.flatMap(({ status }) => devicesIn(status?.allocation)));
   return {
     claim: (namespace, name) =>

@@ -225,7 +225,7 @@ function explainImageFailure(facts: Facts, placed: LocatedContainer, message = "
       ...findPrecedingChange(facts, placed, { kind: "image", evidence }),
       help: isNever
         ? [`load ${image} on the node, or set imagePullPolicy: IfNotPresent`]
-        : [...imageHelp(image, message), ...(why ? [] : templateHelp(facts, pod))],
+        : [...imageHelp(image, message, facts.isForeign), ...(why ? [] : templateHelp(facts, pod))],
     },
   );
 }

@@ -43,6 +43,7 @@ import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
 import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
+import { withNodeAutoscaler } from "../owners/with-node-autoscaler.js";
 
 /** Maximum length of a chain of pods, each of which fails because of the next one. */
 const MAX_CHAIN = 4;
@@ -142,7 +143,7 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
     return (
       explainMissingClaims(facts, pod) ??
       explainUnboundClaims(facts, pod) ??
-      explainPlacement(facts, pod)
+      withNodeAutoscaler(facts, pod, explainPlacement(facts, pod))
     );
   if (gate.name === WAIT_FOR) return explainDependencies(facts, pod, explainPod);
   const text = `waits for a node: its scheduling gate ${gate.name} is closed`;

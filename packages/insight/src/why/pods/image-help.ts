@@ -24,14 +24,15 @@ export function isRegistryUnreachable(message: string): boolean {
   return UNANSWERED.test(message);
 }
 
-export function imageHelp(image: string, message: string): readonly string[] {
+export function imageHelp(image: string, message: string, isForeign: boolean): readonly string[] {
   if (!isRegistryUnreachable(message)) {
     return [
       "correct the image's name and tag; for a private registry, name a secret in spec.imagePullSecrets",
     ];
   }
-  const reach = ON_THIS_MACHINE.test(image)
-    ? "start the registry on this machine (sagong registry), or correct its address in the image's name"
-    : "check the registry's address in the image's name, and the machine's DNS and network";
-  return [reach, "or load the image from a file: sagong image load"];
+  const reach =
+    !isForeign && ON_THIS_MACHINE.test(image)
+      ? "start the registry on this machine (sagong registry), or correct its address in the image's name"
+      : "check the registry's address in the image's name, and the machine's DNS and network";
+  return isForeign ? [reach] : [reach, "or load the image from a file: sagong image load"];
 }

@@ -19,7 +19,6 @@ import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { revisionOf } from "@sagong/api/types";
 import { nameOf, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
-import { withName } from "../object-index.js";
 
 export interface PodTemplate {
   readonly workload: KubeObject;
@@ -41,8 +40,8 @@ export function podTemplate(facts: Facts, pod: Stored<Pod>): PodTemplate | undef
   const find = <T extends KubeObject>(resource: Resource<T>, refs: readonly OwnerReference[]) => {
     const ref = refs.find(({ controller, kind }) => controller && kind === resource.kind);
     if (!ref) return undefined;
-    const named = withName(facts.list(resource, namespace) ?? [], ref.name);
-    return named.find(({ metadata }) => metadata.uid === ref.uid);
+    const owner = facts.get(resource, { namespace, name: ref.name });
+    return owner?.metadata.uid === ref.uid ? owner : undefined;
   };
   const replicaSet = find(REPLICA_SETS, ownerReferences);
   const deployment = replicaSet && find(DEPLOYMENTS, replicaSet.metadata.ownerReferences ?? []);
@@ -75,10 +74,8 @@ export function podTemplate(facts: Facts, pod: Stored<Pod>): PodTemplate | undef
   }
   const daemonSet = find(DAEMON_SETS, ownerReferences);
   if (!daemonSet) return undefined;
-  const last = (facts.list(CONTROLLER_REVISIONS, namespace) ?? [])
-    .filter(({ metadata }) =>
-      metadata.ownerReferences?.some(({ uid }) => uid === daemonSet.metadata.uid),
-    )
+  const last = facts
+    .owned(CONTROLLER_REVISIONS, daemonSet)
     .toSorted((a, b) => compareIntegers(a.revision, b.revision))
     .at(-1);
   return {

@@ -28,6 +28,8 @@ import { groupBy, isRecord } from "@sagong/base";
 import type { ObjectReference } from "../../references/object-reference.js";
 import { referencesOf } from "../../references/references-of.js";
 import { type Answer, formatList, nameOf, problemAnswer, withNamespace } from "../answer.js";
+import { revertAdvice } from "../changes/revert-advice.js";
+import { knownChanges } from "../changes/traced-changes.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
 import { isQuoted, type Relevance, relevanceOf, type Symptom } from "./change-relevance.js";
@@ -84,7 +86,7 @@ export interface FailureTimes {
 
 /**
  * The change that explains a failure, or else the latest ones as guesses. Empty if there was no
- * change shortly before the failure, or if the server stores no history.
+ * change shortly before the failure.
  */
 export function recentChanges(
   facts: Facts,
@@ -136,8 +138,9 @@ function describeSuspect(
   }: FailureTimes & { readonly suspect: SuspectedChange },
 ): Answer {
   const { about, change, correction } = suspect;
-  const text = `was changed ${beforeText(sinceMs - change.ms)} by ${change.author}: ${fieldsText(suspect)}`;
-  if (!correction || correction.ms < triedMs) return problemAnswer(about, text, undoHelp(suspect));
+  const text = changeText(change, beforeText(sinceMs - change.ms));
+  if (!correction || correction.ms < triedMs)
+    return problemAnswer(about, text, undoHelp(facts, suspect));
   const since = agoText(facts.nowMs - correction.ms);
   return problemAnswer(
     about,
@@ -153,6 +156,9 @@ function judgeSuspect(
   { suspect, symptom }: { readonly suspect: SuspectedChange; readonly symptom: Symptom },
 ): Relevance {
   const relevance = relevanceOf(suspect.change.fields, symptom);
+  // A write proves nothing: it may have left these fields as they were.
+  if (suspect.change.source === "managedFields")
+    return relevance === "unrelated" ? relevance : "possible";
   const template =
     relevance === "possible" || relevance === "quoted" ? podTemplate(facts, pod) : undefined;
   if (!template || template.isOld) return relevance;
@@ -175,8 +181,7 @@ function latestUpdate(pod: Pod, failedMs: number): FileUpdate | undefined {
 }
 
 /**
- * The change that began the present rollout of a workload. Undefined if there was none, or if the
- * server stores no history.
+ * The change that began the present rollout of a workload. Undefined if there was none.
  */
 export function rolloutChange(facts: Facts, deployment: Stored<Deployment>): Answer | undefined {
   const { namespace, name } = deployment.metadata;
@@ -185,7 +190,7 @@ export function rolloutChange(facts: Facts, deployment: Stored<Deployment>): Ans
     resource: DEPLOYMENTS,
     key: { namespace, name },
   };
-  const changes = facts.changes(DEPLOYMENTS, object.key);
+  const changes = knownChanges(facts, DEPLOYMENTS, object.key);
   const ofTemplate = ({ field }: FieldChange): boolean => field.startsWith(TEMPLATE);
   const start = changes.findLast(({ fields }) => fields.some(ofTemplate));
   if (!start) return undefined;
@@ -203,8 +208,8 @@ export function rolloutChange(facts: Facts, deployment: Stored<Deployment>): Ans
   if (!suspect) return undefined;
   const { about, change } = suspect;
   const effect = isByConfiguration ? `; ${RESTART_ON_CHANGE} then began the rollout` : "";
-  const text = `was changed ${agoText(facts.nowMs - change.ms)} by ${change.author}: ${fieldsText(suspect)}${effect}`;
-  return problemAnswer(about, text, { ...undoHelp(suspect), isGuess: true });
+  const text = changeText(change, agoText(facts.nowMs - change.ms)) + effect;
+  return problemAnswer(about, text, { ...undoHelp(facts, suspect), isGuess: true });
 }
 
 /** Maximum wait of the kubelet between two starts of a container. */
@@ -225,41 +230,50 @@ function restartHelp(facts: Facts, pod: Stored<Pod>, isRunning: boolean): readon
 }
 
 /**
- * The object's last change, which may be its creation. Undefined if the history has no change, or
- * if the server stores no history.
+ * The object's last change, which may be its creation. Undefined if none is known.
  */
 export function latestChange(facts: Facts, object: SuspectedObject): Answer | undefined {
-  const changes = facts.changes(object.resource, object.key);
+  const changes = knownChanges(facts, object.resource, object.key);
   const change = changes.findLast(({ what, fields }) => what !== "changed" || fields.length > 0);
   if (!change || change.what === "deleted") return undefined;
   const { about } = object;
-  const text = `was ${change.what} ${agoText(facts.nowMs - change.ms)} by ${change.author}`;
-  if (change.what === "created") return problemAnswer(about, text);
+  const when = agoText(facts.nowMs - change.ms);
+  if (change.what === "created")
+    return problemAnswer(about, `was created ${when} by ${change.author}`);
   const suspect = { ...object, change, isLast: true };
-  return problemAnswer(about, `${text}: ${fieldsText(suspect)}`, undoHelp(suspect));
+  return problemAnswer(about, changeText(change, when), undoHelp(facts, suspect));
 }
 
-function fieldsText({ change }: SuspectedChange): string {
-  return formatList(
-    change.fields.map((one) => (one.isHidden ? one.field : fieldChangeText(one))),
+function changeText({ source, author, fields }: PastChange, when: string): string {
+  const list = formatList(
+    fields.map((one) => (one.isHidden ? one.field : fieldChangeText(one))),
     MAX_FIELDS,
   );
+  return source === "managedFields"
+    ? `was written ${when} by ${author}, which sets ${list}`
+    : `was changed ${when} by ${author}: ${list}`;
 }
 
-function undoHelp({
-  about,
-  resource,
-  key,
-  change,
-  isLast,
-  isFromCompose,
-}: SuspectedChange): Pick<Answer, "help" | "change"> {
+function undoHelp(
+  facts: Facts,
+  { about, resource, key, change, isLast, isFromCompose }: SuspectedChange,
+): Pick<Answer, "help" | "change"> {
   if (isFromCompose) return { help: ["correct the Compose file"] };
   const to = isLast ? "" : ` --to ${change.revision - 1}`;
-  const { revision, ms: atMs } = change;
+  const { revision, ms: atMs, source } = change;
+  const object = source && facts.get(resource, key);
+  const advice = object
+    ? revertAdvice(facts, { about, object }, change)
+    : `sagong undo ${about} -n ${key.namespace}${to}`;
   return {
-    help: [`if that change is the cause: sagong undo ${about} -n ${key.namespace}${to}`],
-    change: { type: qualifiedResource(resource), ...key, revision, atMs },
+    help: [`if that change is the cause: ${advice}`],
+    change: {
+      type: qualifiedResource(resource),
+      ...key,
+      revision,
+      atMs,
+      ...(source && { source }),
+    },
   };
 }
 
@@ -305,7 +319,7 @@ function suspectedReferenceChanges(
     if (!first) return [];
     const { resource, namespace, name } = first;
     const key = { namespace, name };
-    const changes = facts.changes(resource, key);
+    const changes = knownChanges(facts, resource, key);
     // Labels and annotations do not reach the pod.
     const options = { ...search, below: ["data", "binaryData"] };
     return findSuspectedChanges({ about, resource, key }, changes, options).filter(
@@ -325,7 +339,7 @@ function suspectedTemplateChanges(
   const { namespace, name = "" } = found.workload.metadata;
   const key = { namespace, name };
   const object = { about: found.about, resource, key };
-  return findSuspectedChanges(object, facts.changes(resource, key), {
+  return findSuspectedChanges(object, knownChanges(facts, resource, key), {
     failedMs,
     below: [TEMPLATE],
   }).filter(({ change }) => change.ms >= failedMs - RECENT_MS);

@@ -18,7 +18,7 @@ import type { Facts } from "../facts.js";
 import { transientAfterChange } from "../unobserved-change.js";
 import { declaredPorts, explainTargetPorts } from "./explain-target-ports.js";
 import { explainWideSelector } from "./explain-wide-selector.js";
-import { isActivePod, matchedPods, selectedWorkloads, slicesOf } from "./service-pods.js";
+import { isActivePod, selectedWorkloads, slicesOf } from "./service-pods.js";
 
 export type PodsExplainer = (facts: Facts, pods: readonly Stored<Pod>[]) => readonly Answer[];
 
@@ -46,9 +46,8 @@ export function explainNoEndpoints(
   if (spec?.type === "ExternalName")
     return healthyAnswer(about, `is an alias of ${spec.externalName ?? ""}`);
   if (Object.keys(spec?.selector ?? {}).length === 0) return explainManualEndpoints(facts, service);
-  const all = facts.list(PODS, metadata.namespace);
-  if (!all) return healthyAnswer(about, "exists, but its pods cannot be read");
-  const matched = matchedPods(facts, service);
+  const matched = facts.select(PODS, metadata.namespace, { matchLabels: spec?.selector ?? {} });
+  if (!matched) return healthyAnswer(about, "exists, but its pods cannot be read");
   const staying = matched.filter(isActivePod);
   const ready = staying.filter(isReady);
   const idle =
@@ -57,7 +56,11 @@ export function explainNoEndpoints(
       : undefined;
   if (idle) return idle;
   if (matched.length === 0)
-    return explainSelector(about, Object.entries(spec?.selector ?? {}), all);
+    return explainSelector(
+      about,
+      Object.entries(spec?.selector ?? {}),
+      facts.list(PODS, metadata.namespace) ?? [],
+    );
   if (ready.length === 0) {
     return problemAnswer(about, `has ${formatCount(matched.length, "pod")}, but none is ready`, {
       field: "spec.selector",

@@ -108,7 +108,8 @@ function explainAllowedPeers(
   { policy, held }: { readonly policy: NetworkPolicy; readonly held: readonly Stored<Pod>[] },
 ): readonly Answer[] {
   const { ingress } = policyRules(policy);
-  const all = (facts.list(PODS) ?? []).filter((pod) => !usesNodeNetwork(facts, pod));
+  const all = facts.list(PODS)?.filter((pod) => !usesNodeNetwork(facts, pod));
+  if (!all || !facts.list(NAMESPACES) || !facts.list(NETWORK_POLICIES)) return [];
   const known = buildPolicyLookup(facts, all);
   const named = (ingress ?? []).flatMap(({ ports = [] }) =>
     ports.filter((port) => port.kind === "range"),

@@ -5,7 +5,6 @@ import { portsOf } from "@sagong/api/types";
 import { groupBy } from "@sagong/base";
 import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
-import { withName } from "../object-index.js";
 import { explainTargetPorts, type UsedPorts } from "./explain-target-ports.js";
 import { onePerOwner, readyPods } from "./service-pods.js";
 
@@ -68,9 +67,11 @@ function workloadOf(facts: Facts, pod: Stored<Pod>): string | undefined {
   const controllerOf = ({ metadata }: KubeObject) =>
     metadata.ownerReferences?.find(({ controller }) => controller);
   const owner = controllerOf(pod);
-  const sets =
-    owner?.kind === "ReplicaSet" ? facts.list(REPLICA_SETS, pod.metadata.namespace) : undefined;
-  const [set] = withName(sets ?? [], owner?.name ?? "");
+  const { namespace } = pod.metadata;
+  const set =
+    owner?.kind === "ReplicaSet"
+      ? facts.get(REPLICA_SETS, { namespace, name: owner.name })
+      : undefined;
   const top = (set && controllerOf(set)) ?? owner;
   return top && `${top.kind.toLowerCase()}/${top.name}`;
 }

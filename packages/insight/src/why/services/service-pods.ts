@@ -16,12 +16,11 @@ import { matchesLabels } from "@sagong/api/selectors";
 import { hasEnded, isReady } from "@sagong/api/types";
 import { formatList, nameOf } from "../answer.js";
 import type { Facts } from "../facts.js";
-import { selectByLabels, withLabel } from "../object-index.js";
 
 export function matchedPods(facts: Facts, { metadata, spec }: Service): readonly Stored<Pod>[] {
   const { selector: matchLabels = {}, type } = spec ?? {};
   if (Object.keys(matchLabels).length === 0 || type === "ExternalName") return [];
-  return selectByLabels(facts.list(PODS, metadata.namespace) ?? [], { matchLabels });
+  return facts.select(PODS, metadata.namespace, { matchLabels }) ?? [];
 }
 
 export function isActivePod(pod: Pod): boolean {
@@ -46,8 +45,7 @@ export function slicesOf(
   facts: Facts,
   { namespace, name }: ObjectKey,
 ): readonly Stored<EndpointSlice>[] | undefined {
-  const all = facts.list(ENDPOINT_SLICES, namespace);
-  return all && withLabel(all, `${SERVICE_LABEL}=${name}`);
+  return facts.select(ENDPOINT_SLICES, namespace, { matchLabels: { [SERVICE_LABEL]: name } });
 }
 
 export interface SelectedWorkload {

@@ -60,7 +60,7 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
   if (status?.phase === "Bound")
     return withBackupState(facts, claim, `is bound to volume ${spec?.volumeName ?? ""}`);
   if (status?.phase === "Lost") {
-    return explainMissingVolume(claim, "has lost its volume");
+    return explainMissingVolume(facts, claim, "has lost its volume");
   }
   const classes = facts.list(STORAGE_CLASSES);
   const volumes = facts.list(PERSISTENT_VOLUMES);
@@ -69,7 +69,11 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
   return explainUnbound(facts, claim, { classes, volumes });
 }
 
-function explainMissingVolume(claim: Stored<PersistentVolumeClaim>, what: string): Answer {
+function explainMissingVolume(
+  facts: Facts,
+  claim: Stored<PersistentVolumeClaim>,
+  what: string,
+): Answer {
   const { volumeName = "" } = claim.spec ?? {};
   const about = nameOf("persistentvolumeclaim", claim);
   const text = `${what}: persistentvolume/${volumeName}, which it names, does not exist`;
@@ -77,7 +81,7 @@ function explainMissingVolume(claim: Stored<PersistentVolumeClaim>, what: string
     missing: `persistentvolume/${volumeName}`,
     field: "spec.volumeName",
     help: [
-      `if its storage still exists: sagong undo persistentvolume/${quoteIfNeeded(volumeName)}`,
+      `if its storage still exists: ${facts.isForeign ? "create" : "sagong undo"} persistentvolume/${quoteIfNeeded(volumeName)}`,
       "otherwise delete the claim, and create it again without spec.volumeName: it gets an empty volume",
     ],
   });
@@ -124,7 +128,7 @@ function explainUnbound(
     });
   const { volumeName } = claim.spec ?? {};
   if (volumeName && !storage.volumes.some(({ metadata }) => metadata.name === volumeName))
-    return explainMissingVolume(claim, "has no volume");
+    return explainMissingVolume(facts, claim, "has no volume");
   // Volumes that were made by hand may have a class that is no object.
   const causes = hasProvisioner(storageClass) ? [] : explainUnfitVolumes(claim, storage.volumes);
   const names = storage.classes.map(({ metadata }) => metadata.name);

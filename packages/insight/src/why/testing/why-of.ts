@@ -35,6 +35,7 @@ export interface GivenCluster {
   readonly listeners?: readonly Listener[];
   /** Listeners of single pods by their names. */
   readonly listenersByPod?: Readonly<Record<string, readonly Listener[]>>;
+  readonly isForeign?: boolean;
   readonly edits?: readonly PastEdit[];
   readonly resources?: readonly Resource[];
   readonly profiles?: FactsContext["profiles"];
@@ -61,8 +62,8 @@ export function judgeCluster<T>(
   judge: (facts: Facts) => T,
   replies: Map<string, Reply> = new Map(),
 ): T {
-  const { profiles, resources = [], inspectCertificate } = cluster;
-  const context = { nowMs: Date.parse(NOW), profiles, resources, inspectCertificate };
+  const { profiles, resources = [], inspectCertificate, isForeign = false } = cluster;
+  const context = { nowMs: Date.parse(NOW), profiles, resources, inspectCertificate, isForeign };
   for (;;) {
     const facts = new Facts(replies, context);
     const result = judge(facts);

@@ -11,7 +11,6 @@ import {
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { matchesLabels } from "@sagong/api/selectors";
 import { quoteIfNeeded } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer, healthyAnswer, withNamespace } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
@@ -120,10 +119,8 @@ function explainIdle(
 ): Answer | undefined {
   const about = nameOf("horizontalpodautoscaler", scaler);
   const selector = targetSelector(facts, scaler);
-  const all = selector && facts.list(PODS, scaler.metadata.namespace);
-  if (!all) return undefined;
-  const pods = all.filter(({ metadata }) => matchesLabels(selector, metadata.labels));
-  if (pods.some(hasRunningContainer)) return undefined;
+  const pods = selector && facts.select(PODS, scaler.metadata.namespace, selector);
+  if (!pods || pods.some(hasRunningContainer)) return undefined;
   const none = pods.length === 0 ? "it has no pods" : "none of its pods runs";
   return problemAnswer(
     about,

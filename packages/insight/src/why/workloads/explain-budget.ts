@@ -9,7 +9,6 @@ import type { Facts } from "../facts.js";
 import { explainPodProblems } from "./owned-pods.js";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { selectedWorkloads } from "../services/service-pods.js";
-import { selectByLabels } from "../object-index.js";
 import { remarkInSurvey } from "../remarks.js";
 
 export function explainBudget(facts: Facts, budget: Stored<PodDisruptionBudget>): Answer {
@@ -23,8 +22,10 @@ export function explainBudget(facts: Facts, budget: Stored<PodDisruptionBudget>)
     expectedPods = 0,
   } = budget.status ?? {};
   const selector = budget.spec?.selector;
-  const pods = selectByLabels(facts.list(PODS, budget.metadata.namespace) ?? [], selector);
+  const pods = facts.select(PODS, budget.metadata.namespace, selector) ?? [];
   if (expectedPods === 0) {
+    if (facts.wasListRefused(PODS, budget.metadata.namespace))
+      return healthyAnswer(about, "exists, but its pods cannot be read");
     if (pods.length > 0) return healthyAnswer(about, `selects ${formatCount(pods.length, "pod")}`);
     const [workload] = selectedWorkloads(facts, budget.metadata.namespace, selector);
     if (workload) return healthyAnswer(about, `waits for the pods of ${workload.about}`);

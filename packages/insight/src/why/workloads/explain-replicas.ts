@@ -23,7 +23,6 @@ import {
   explainCreationFailure,
   explainFinished,
   explainReadyWorkload,
-  filterOwnedBy,
   podsOf,
   explainPodProblems,
   withoutReplacedPods,
@@ -52,10 +51,7 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
   const isComplete = updatedReplicas >= wanted && replicas === updatedReplicas;
   const state = `${availableReplicas} of ${formatCount(wanted, "pod")} available`;
   if (isComplete && availableReplicas >= wanted) {
-    const sets = filterOwnedBy(
-      facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [],
-      deployment,
-    );
+    const sets = facts.owned(REPLICA_SETS, deployment);
     const pods = wanted === 0 ? [] : sets.flatMap((set) => replicasOf(facts, set));
     const own = spec?.paused
       ? [healthyAnswer(about, "is paused, and will not roll out changes")]
@@ -73,10 +69,7 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
     );
     return availableReplicas >= wanted ? asIntended(facts, paused) : paused;
   }
-  const owned = filterOwnedBy(
-    facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [],
-    deployment,
-  );
+  const owned = facts.owned(REPLICA_SETS, deployment);
   const finished = explainFinished(
     about,
     owned.flatMap((set) => replicasOf(facts, set)),

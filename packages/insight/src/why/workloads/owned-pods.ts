@@ -36,7 +36,7 @@ export function filterOwnedBy<T extends KubeObject>(
 }
 
 export function podsOf(facts: Facts, owner: KubeObject): readonly Stored<Pod>[] {
-  return filterOwnedBy(facts.list(PODS, owner.metadata.namespace) ?? [], owner);
+  return facts.owned(PODS, owner);
 }
 
 /** Leaves out the pods that have ended, such as evicted ones, once a younger pod is ready. */

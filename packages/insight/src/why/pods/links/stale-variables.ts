@@ -80,6 +80,10 @@ function findChangeSince(
   const current = Number.isNaN(sinceMs) ? undefined : facts.get(resource, { namespace, name });
   // A survey cannot afford the history of every object.
   if (!current || (facts.isSurvey && !isWrittenSince(current, sinceMs))) return undefined;
+  if (facts.isForeign && isWrittenSince(current, sinceMs))
+    facts.noteUnchecked(
+      `whether the running pods have the present values of ${resource.kind.toLowerCase()}/${name}: it was written after their start`,
+    );
   const isUsed = ({ field }: { readonly field: string }): boolean =>
     field === "data" || (key === undefined ? field.startsWith("data.") : field === `data.${key}`);
   const later = facts
@@ -109,7 +113,7 @@ export function restartCommandHelp(facts: Facts, pod: Stored<Pod>): string {
 
 function restartAdvice(facts: Facts, pod: Stored<Pod>): Pick<Answer, "help" | "isTransient"> {
   const template = podTemplate(facts, pod);
-  if (!template) return { help: [restartCommandHelp(facts, pod)] };
+  if (!template || facts.isForeign) return { help: [restartCommandHelp(facts, pod)] };
   const { about, workload, isOld } = template;
   if (restartsOnChange(workload))
     return {
