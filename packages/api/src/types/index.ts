@@ -79,3 +79,4 @@ export {
   SECRET_NAMESPACE,
   SOURCE_PROTECTION,
 } from "./volume-snapshot-names.js";
+export { pathCovers, RBAC_WILDCARD, ruleAllows } from "./rule-matches.js";

@@ -29,7 +29,8 @@ export interface ComposeService {
 
 /** Fields without a matching compose attribute stay unchanged. */
 export function useComposeFieldNames(text: string, service: ComposeService): string {
-  return text.replaceAll(FIELD, (field: string, name: string) => {
+  const named = text.replaceAll("[spec.containers[0]]", `[services.${service.name}]`);
+  return named.replaceAll(FIELD, (field: string, name: string) => {
     const attribute =
       name === "command" ? (service.hasEntrypoint ? "entrypoint" : "command") : ATTRIBUTES[name];
     return attribute === undefined ? field : `services.${service.name}.${attribute}`;

@@ -9,7 +9,7 @@ import { UnknownTypeError, yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { isTransient } from "@sagong/insight/state";
 import { groupIncidents } from "@sagong/insight/incidents";
-import { type Answer, mergeSimilarAnswers } from "@sagong/insight/why";
+import { type Answer, findDoubts, mergeSimilarAnswers, NOT_EXAMINED } from "@sagong/insight/why";
 import * as common from "../session/common-options.js";
 import { ApiError, isApiError } from "@sagong/api";
 import { type Command, EXIT_PROBLEM, styleOf } from "@sagong/base/terminal";
@@ -105,7 +105,7 @@ async function why(
     words.length === 0 && !flags.filename
       ? await explainEverything(session, flags, view)
       : await explainNamed(session, { words, flags }, view);
-  if (view) io.out(healthySummary(answers));
+  if (view) io.out(healthySummary(answers, view));
   else printFormatted(io, format, formatValue(answers.length === 1 ? answers[0] : answers, format));
   for (const note of notes) io.err(`${note}\n`);
   if (flags.exitCode && answers.some(({ isWell }) => !isWell)) {
@@ -154,7 +154,9 @@ async function explainNamed(
     throw error;
   });
   if (!chosen) return explainUrl(session, words, view);
-  const inquiry = new Inquiry(withSchedulerSettings(session, flags));
+  const inquiry = new Inquiry(withSchedulerSettings(session, flags), {
+    searchesLogs: chosen.length === 1,
+  });
   const answers: Answer[] = [];
   const unseen = new Set<string>();
   try {
@@ -206,14 +208,19 @@ async function namedObjects(
 }
 
 /** Summary of the healthy objects, printed after the problems. */
-function healthySummary(answers: readonly Answer[]): string {
+function healthySummary(answers: readonly Answer[], view: ExplanationView): string {
   if (answers.length === 0) return "No objects found.\n";
-  if (answers.length === 1) return "";
-  const count = answers.filter(({ isWell }) => isWell).length;
-  if (count === 0) return "";
-  return count === answers.length
-    ? `All ${count} objects are healthy.\n`
-    : `\n${count === 1 ? "1 more is" : `${count} more are`} healthy.\n`;
+  const healthy = answers.filter(({ isWell }) => isWell);
+  const count = healthy.length;
+  if (answers.length === 1 || count === 0) return "";
+  const blocks = findDoubts(healthy).map((one) => explanationText(withOwnNamespace(one), view));
+  const doubts = blocks.length === 0 ? "" : `This may be intended:\n${blocks.join("")}\n`;
+  if (count < answers.length)
+    return `\n${doubts}${count === 1 ? "1 more is" : `${count} more are`} healthy.\n`;
+  const verdict = doubts
+    ? `No certain problem in ${count} objects.`
+    : `All ${count} objects are healthy.`;
+  return `${doubts}${verdict}\nNot examined: ${NOT_EXAMINED}. To search its logs, ask about one workload.\n`;
 }
 
 function formatValue(value: unknown, format: OutputFormat): string {

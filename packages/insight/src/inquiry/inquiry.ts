@@ -12,7 +12,7 @@ import { resourcePath } from "@sagong/client/rest";
 import type { Answer } from "../why/answer.js";
 import { explain } from "../why/explain.js";
 import { explainAll } from "../why/explain-all.js";
-import type { Facts, Listener, Question, Reply } from "../why/facts.js";
+import type { Facts, FactsContext, Listener, Question, Reply } from "../why/facts.js";
 import { gatherFacts } from "../why/gather-facts.js";
 import { findStaleWorkloads } from "../why/pods/links/stale-variables.js";
 import { withEarlierFailure } from "./earlier-failure.js";
@@ -26,6 +26,7 @@ import { explainUrl, type UrlQuestion } from "../why/explain-url.js";
 import { findDeletionRequest } from "../why/broken-reference.js";
 import { explainByLeftEvents, explainDeleted } from "../why/changes/explain-deleted.js";
 import { isForeignServer } from "./is-foreign-server.js";
+import { readErrors } from "./read-errors.js";
 
 export interface InquiryResult {
   readonly answer: Answer;
@@ -47,8 +48,10 @@ export class Inquiry {
   readonly #session: InquirySession;
   readonly #replies = new Map<string, Reply>();
   #isForeign: Promise<boolean> | undefined;
+  readonly #options: Pick<FactsContext, "searchesLogs">;
 
-  constructor(session: InquirySession) {
+  constructor(session: InquirySession, options: Pick<FactsContext, "searchesLogs"> = {}) {
+    this.#options = options;
     this.#session = session;
   }
 
@@ -124,6 +127,7 @@ export class Inquiry {
         resources: resources.listableResources(),
         inspectCertificate,
         isForeign: await this.isForeign(),
+        ...this.#options,
       },
       replies: this.#replies,
     });
@@ -172,6 +176,8 @@ async function read(session: ObjectSession, question: Question): Promise<Reply> 
       return { kind: "objects", items: await objectEvents(session, question.about) };
     case "log":
       return { kind: "lines", lines: await readLog(calls, question.of) };
+    case "errors":
+      return readErrors(session, question.of);
     case "room":
       return { kind: "room", room: await readNodeHeadroom(calls, question.node) };
     case "changes":

@@ -21,6 +21,7 @@ import { stateOf } from "./object-state.js";
 import { listVisible } from "./partial-survey.js";
 import { surveyCluster, type SurveyQuery } from "./survey.js";
 import { collectVerdicts, type Verdicts } from "./verdicts.js";
+import { findDoubts, NOT_EXAMINED } from "../why/remarks.js";
 
 export interface ClusterStatus {
   /** Undefined for the whole cluster. */
@@ -29,6 +30,10 @@ export interface ClusterStatus {
   readonly incidents: readonly Incident[];
   /** Problems that are expected to end without help, without their causes. */
   readonly progressing: readonly Answer[];
+  /** Findings that may be intended, and are therefore no incidents. */
+  readonly doubts?: readonly Answer[];
+  /** What no status covers, in one phrase. */
+  readonly notExamined?: string;
   readonly apps: readonly App[];
   /** Undefined for a namespace, and if the user may not read nodes. */
   readonly nodes?: { readonly healthy: number; readonly total: number } | undefined;
@@ -82,6 +87,8 @@ export async function readClusterStatus(
     state: incidents.length > 0 ? "failing" : progressing.length > 0 ? "progressing" : "healthy",
     incidents,
     progressing,
+    doubts: findDoubts(answers),
+    notExamined: NOT_EXAMINED,
     apps: groupApps(objects.flat(), releases, verdicts),
     nodes: nodes.length === 0 ? undefined : { healthy, total: nodes.length },
     checked: answers.length,

@@ -1,6 +1,7 @@
 /** Groups problems by their cause, so that one mistake is reported once. Pure. */
 import { isTransient } from "../state/answer-state.js";
 import { allHelp, type Answer, isChange } from "../why/answer.js";
+import { isObstacle, placementCause } from "./placement-cause.js";
 
 export interface Incident {
   /** The deepest problem. Its own causes are details, and the changes that preceded it. */
@@ -25,11 +26,13 @@ interface OpenIncident {
 export function groupIncidents(answers: readonly Answer[]): readonly Incident[] {
   const incidents: OpenIncident[] = [];
   const byKey = new Map<string, OpenIncident>();
-  for (const top of answers.filter((one) => !one.isWell && !isTransient(one))) {
+  const lasting = answers.filter((one) => !one.isWell && !isTransient(one));
+  const byObject = new Map(lasting.map((one) => [identityOf(one), one]));
+  for (const top of lasting) {
     // The first chain of an incident names its cause, and one with log lines says more.
-    const chains = chainsOf(top).toSorted(
-      (a, b) => Number(hasEvidence(b)) - Number(hasEvidence(a)),
-    );
+    const chains = chainsOf(top)
+      .flatMap((chain) => extendChain(chain, byObject))
+      .toSorted((a, b) => Number(hasEvidence(b)) - Number(hasEvidence(a)));
     for (const chain of chains) {
       const start = findCauseIndex(chain);
       const cause = chain[start] ?? top;
@@ -76,7 +79,25 @@ function chainsOf(answer: Answer): readonly (readonly Answer[])[] {
     (one) => !one.isWell && !isChange(one) && !one.isGuess && !isTransient(one),
   );
   if (causes.length === 0) return [[answer]];
-  return causes.flatMap(chainsOf).map((chain) => [answer, ...chain]);
+  const { nodes = [], evidence } = answer;
+  const deeper = causes.filter((one) => !isObstacle(one, nodes));
+  const obstacle = deeper.length === 0 && placementCause(causes, nodes);
+  if (obstacle) return [[answer, { ...obstacle, ...(evidence && { evidence }) }]];
+  // One volume is enough for a claim, so the reasons against several volumes are one problem.
+  const isChoice = deeper.every(({ subject }) => subject?.type === "persistentvolumes");
+  const followed = isChoice ? deeper.slice(0, 1) : deeper;
+  return followed.flatMap(chainsOf).map((chain) => [answer, ...chain]);
+}
+
+/** A chain may end with a mere symptom, such as "has created no pods", of an object that has its own answer. */
+function extendChain(
+  chain: readonly Answer[],
+  byObject: ReadonlyMap<string, Answer>,
+): readonly (readonly Answer[])[] {
+  const last = chain.at(-1);
+  const own = last && !last.field && !last.evidence && byObject.get(identityOf(last));
+  if (!own || chain.length === 1 || own === chain[0]) return [chain];
+  return chainsOf(own).map((rest) => [...chain.slice(0, -1), ...rest]);
 }
 
 function addChain(incident: OpenIncident, chain: readonly Answer[]): void {
@@ -96,7 +117,11 @@ function addChain(incident: OpenIncident, chain: readonly Answer[]): void {
     ...upwards.flatMap((one) => [one, ...(one.causes ?? [])]),
   ].filter((one) => one.change);
   incident.change ??= changes.find(({ isGuess }) => !isGuess) ?? changes[0];
-  if (!isFirst) return; // Further chains repeat the advice, with the names of other pods.
+  if (!isFirst) {
+    // Further chains repeat the advice with the names of other pods, but each pod needs its own room.
+    for (const line of chain.find(({ nodes }) => nodes)?.help ?? []) incident.help.add(line);
+    return;
+  }
   const { change } = incident;
   const advice = [...allHelp(incident.cause), ...(change?.help ?? [])];
   // A rollout's change is a cause of the workload, although the deepest problem is a pod.
@@ -118,6 +143,7 @@ function keysOf(cause: Answer): readonly string[] {
   const changes = [cause, ...causes].flatMap(({ change, isGuess }) =>
     change && !isGuess ? `change ${change.revision || JSON.stringify(change)}` : [],
   );
+  if (cause.causeKey !== undefined) return [cause.causeKey, ...changes];
   // "Ended with exit code 1" says nothing about the cause. The name of an image or object does.
   const namesCulprit = field.endsWith(".image") || cause.missing !== undefined;
   const sameText = `${place} ${about.split("/")[0]} ${text.replace(/container [\w-]+/, "")}`;

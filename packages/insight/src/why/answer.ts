@@ -19,6 +19,8 @@ export interface Answer {
   readonly isTransient?: boolean;
   /** Whether somebody has chosen this state, for example by suspending a cron job. */
   readonly isIntended?: boolean;
+  /** Whether this remark may point to a problem, such as an address without a service. */
+  readonly isDoubt?: boolean;
   /** Rest of a sentence that begins with the object, for example `is waiting for a node`. */
   readonly text: string;
   /**
@@ -27,6 +29,10 @@ export interface Answer {
   readonly field?: string;
   /** An object that is needed and does not exist, for example `secret/keys`. */
   readonly missing?: string;
+  /** Equal for problems of different objects that have one cause. */
+  readonly causeKey?: string;
+  /** Exit code of the container whose end the answer reports. */
+  readonly exitCode?: number;
   /** The pod that does not serve a Service's port, for example `pod/web-1`. */
   readonly backend?: string;
   /** Possible solutions: commands or conditions. */

@@ -10,11 +10,12 @@ import {
   SERVICE_ACCOUNTS,
 } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { quoteIfNeeded, similarNames } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import type { ObjectReference } from "../references/object-reference.js";
 import { type Answer, problemAnswer } from "./answer.js";
 import type { Facts, PastChange } from "./facts.js";
 import { agoText } from "./moment-text.js";
+import { nameHints } from "./name-hints.js";
 
 export interface Referrer {
   readonly about: string;
@@ -62,7 +63,8 @@ function explainReference(
       const has = known.length === 0 ? "none" : `only ${known.join(", ")}`;
       const text = `${referrer.verb ?? "needs"} the key ${key} of ${target}, which has ${has}`;
       const help = [`add ${key} to ${target}, or name a key that it has`];
-      return problemAnswer(referrer.about, text, { field, help });
+      const causeKey = `${namespace} ${target} ${key}`;
+      return problemAnswer(referrer.about, text, { field, help, causeKey });
     });
 }
 
@@ -80,14 +82,11 @@ export function explainAbsence(
     const { text, ...undo } = deletion;
     return problemAnswer(about, `${start} ${text}`, { field, ...undo });
   }
-  const all = (facts.list(resource, namespace) ?? []).map((one) => one.metadata.name);
-  const meant = similarNames(name, all).map(
-    (one) => `use ${targetText({ resource, name: one })}, which exists`,
-  );
   return problemAnswer(about, `${start} does not exist${namespace ? ` in ${namespace}` : ""}`, {
     missing: targetText(reference),
     field,
-    help: meant.length > 0 ? meant : [createHelp],
+    help: [...nameHints(facts, resource, { namespace, name }), createHelp],
+    causeKey: `${namespace} ${targetText(reference)}`,
   });
 }
 

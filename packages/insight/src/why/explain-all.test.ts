@@ -168,6 +168,7 @@ describe("explainAll() with ready pods", () => {
       variable("URLS", "https://example.com,http://localhost:80,s3://bucket/x"),
     ],
     ["the program's own address", variable("LISTEN_ADDR", "web:9000")],
+    ["a service of an optional product", variable("TRACES", "collector.mesh.svc")],
     ["a word that may not be a host", variable("APP_SERVER", "production")],
     [
       "a name in hostAliases",
@@ -207,9 +208,7 @@ describe("explainAll() with ready pods", () => {
   });
 
   it.each<[string, Resource, string, ShopChanges]>([
-    ["service/cache does not exist", DEPLOYMENTS, "web", variable("CACHE_ADDR", "cache:6379")],
     ["service/peers, which does not exist", STATEFUL_SETS, "s", adding(...statefulSet(2))],
-    ["does not exist in mesh", DEPLOYMENTS, "web", variable("TRACES", "collector.mesh.svc")],
     ["no pod has that", SERVICES, "etcd", adding(service("etcd", 2381, { clusterIP: "None" }))],
     ["protects nothing", POD_DISRUPTION_BUDGETS, "b", adding(budget("webs", {}))],
     ["role/reader, which does not exist", ROLE_BINDINGS, "r", adding(BINDING)],

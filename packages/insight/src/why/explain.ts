@@ -26,6 +26,7 @@ import {
   RESOURCE_QUOTAS,
   ROLE_BINDINGS,
   SECRETS,
+  SERVICE_ACCOUNTS,
   SERVICES,
   STATEFUL_SETS,
   type Stored,
@@ -66,6 +67,8 @@ import { explainPodProblems } from "./workloads/owned-pods.js";
 import { explainWithoutPods } from "./workloads/explain-without-pods.js";
 import { withManager } from "./owners/with-manager.js";
 import { podTemplate } from "./pods/pod-template.js";
+import { explainAccount } from "./access/explain-account.js";
+import { withLoggedErrors } from "./logs/search-logs.js";
 
 type Explain<Result = Answer> = (facts: Facts, object: Stored) => Result;
 
@@ -104,6 +107,7 @@ const ADDITIONAL: ReadonlyMap<string, Explain<Answer | undefined>> = new Map([
   explainerEntry(API_SERVICES, (facts, api) =>
     explainApiServiceCall(facts, api, explainPodProblems),
   ),
+  explainerEntry(SERVICE_ACCOUNTS, explainAccount),
   explainerEntry(ROLE_BINDINGS, (facts, one) => explainBinding(facts, ROLE_BINDINGS, one)),
   explainerEntry(CLUSTER_ROLE_BINDINGS, (facts, one) =>
     explainBinding(facts, CLUSTER_ROLE_BINDINGS, one),
@@ -117,7 +121,10 @@ const ADDITIONAL: ReadonlyMap<string, Explain<Answer | undefined>> = new Map([
 
 export function explain(facts: Facts, resource: Resource, object: Stored): Answer {
   const { result, unchecked } = facts.trackUnchecked(() => {
-    const found = applyRules(facts, resource, object);
+    const found = withLoggedErrors(facts, applyRules(facts, resource, object), {
+      resource,
+      object,
+    });
     if (facts.isPrediction) return found; // A plan names the managers of what it changes.
     const template = resource.kind === PODS.kind ? podTemplate(facts, object) : undefined;
     return withManager(found, template ?? { about: found.about, workload: object });

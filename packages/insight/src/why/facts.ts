@@ -29,6 +29,7 @@ import {
   selectByLabels,
   withName,
 } from "./object-index.js";
+import type { LoggedError } from "./logs/error-tally.js";
 
 /** Selectors only save work: a reply may also contain other objects. */
 interface ListFilter {
@@ -47,6 +48,7 @@ export type Question =
   | { readonly kind: "object"; readonly resource: Resource; readonly key: ObjectKey }
   | { readonly kind: "events"; readonly about: KubeObject }
   | { readonly kind: "log"; readonly of: ContainerLog }
+  | { readonly kind: "errors"; readonly of: LogSearch }
   /** Free resources of a machine, reported by its kubelet. */
   | { readonly kind: "room"; readonly node: string }
   /** Earlier versions of an object. Only Sagong's API server stores them. */
@@ -129,9 +131,23 @@ export interface ContainerLog {
   readonly runs: readonly LogRun[];
 }
 
+/** A search for errors in the log of a container's current run. */
+export interface LogSearch extends Omit<ContainerLog, "runs"> {
+  readonly tailLines: number;
+  readonly limitBytes: number;
+  /** Whether the lines before the tail count as unchecked. */
+  readonly isWhole?: boolean;
+}
+
 /** Reply to a question. `refused`: the server denies access or does not have this kind. */
 export type Reply =
   | { readonly kind: "objects"; readonly items: readonly KubeObject[] }
+  /** `gap` says why the log was not read completely. */
+  | {
+      readonly kind: "errors";
+      readonly errors: readonly LoggedError[];
+      readonly gap?: string | undefined;
+    }
   | { readonly kind: "lines"; readonly lines: readonly string[] }
   | { readonly kind: "changes"; readonly changes: readonly PastChange[] }
   | { readonly kind: "edits"; readonly edits: readonly PastEdit[] }
@@ -162,6 +178,8 @@ export interface FactsContext {
   readonly isPrediction?: boolean;
   /** Whether the API server is not Sagong's. It then has no history and no undo. */
   readonly isForeign?: boolean;
+  /** Whether the logs of running containers are searched without a suspicion. */
+  readonly searchesLogs?: boolean;
   readonly compilePath?: PathExpressionCompiler | undefined;
   /** Reads the Base64 data of a TLS secret. Without it, certificates are not checked. */
   readonly inspectCertificate?: CertificateInspector | undefined;
@@ -171,6 +189,8 @@ export type CertificateInspector = (cert: string, key: string) => CertificateDet
 
 /** Maximum number of pods whose nodes are asked for listeners during a survey. */
 const MAX_SURVEYED_LISTENERS = 100;
+/** Maximum number of logs that one explanation or survey searches. */
+const MAX_SEARCHED_LOGS = 24;
 
 export class Facts {
   readonly nowMs: number;
@@ -179,6 +199,7 @@ export class Facts {
   readonly resources: readonly Resource[];
   readonly isPrediction: boolean;
   readonly isForeign: boolean;
+  readonly searchesLogs: boolean;
   readonly inspectCertificate: FactsContext["inspectCertificate"];
   readonly #compilePath: FactsContext["compilePath"];
   #lacksPathCompiler = false;
@@ -193,6 +214,7 @@ export class Facts {
     | undefined;
   #unchecked = new Set<string>();
   readonly #refusedLists = new Set<string>();
+  readonly #searchedLogs = new Set<string>();
 
   constructor(
     replies: ReadonlyMap<string, Reply>,
@@ -204,6 +226,7 @@ export class Facts {
       inspectCertificate,
       isPrediction = false,
       isForeign = false,
+      searchesLogs = false,
     }: FactsContext,
   ) {
     this.#replies = replies;
@@ -211,6 +234,7 @@ export class Facts {
     this.nowMs = nowMs;
     this.isPrediction = isPrediction;
     this.isForeign = isForeign;
+    this.searchesLogs = searchesLogs;
     this.resources = resources;
     this.#compilePath = compilePath;
     this.inspectCertificate = inspectCertificate;
@@ -376,6 +400,21 @@ export class Facts {
     return reply?.kind === "lines" ? reply.lines : [];
   }
 
+  /** The errors in a container's log. The latest comes last. */
+  errors(of: LogSearch): readonly LoggedError[] {
+    const question = { kind: "errors", of } as const;
+    const key = questionKey(question);
+    if (of.isWhole || this.#searchedLogs.size < MAX_SEARCHED_LOGS) this.#searchedLogs.add(key);
+    if (!this.#searchedLogs.has(key)) {
+      this.#noteUnreadable(`the logs of more than ${MAX_SEARCHED_LOGS} containers`);
+      return [];
+    }
+    const reply = this.#replyTo(question);
+    if (reply?.kind !== "errors") return [];
+    if (reply.gap) this.#noteUnreadable(`the log of pod/${of.pod}: ${reply.gap}`);
+    return reply.errors;
+  }
+
   /** Listeners of a pod. Undefined if they are unknown. */
   listeners(of: PodLocation): readonly Listener[] | undefined {
     if (this.isForeign && !this.isPrediction && !this.#hasSagongAgent(of.node)) {
@@ -491,6 +530,10 @@ export function questionKey(question: Question): string {
     case "log": {
       const { namespace, pod, container, runs } = question.of;
       return `log of ${namespace}/${pod}/${container}: ${runs.join(", ")}`;
+    }
+    case "errors": {
+      const { namespace, pod, container, tailLines } = question.of;
+      return `last ${tailLines} log lines of ${namespace}/${pod}/${container}`;
     }
     case "listeners":
       return `ports of ${question.of.namespace}/${question.of.pod}`;

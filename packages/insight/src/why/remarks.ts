@@ -16,3 +16,20 @@ export function remarkInSurvey(facts: Facts, answer: Answer): Answer {
 export function asIntended(facts: Facts, answer: Answer): Answer {
   return remarkInSurvey(facts, { ...answer, isIntended: true });
 }
+
+/** Turns a problem into a remark that summaries name, because nothing shows that it does harm. */
+export function asDoubt(answer: Answer): Answer {
+  const { help: _help, causes, ...remark } = answer;
+  return { ...remark, isWell: true, isDoubt: true, ...(causes && { causes: causes.map(asDoubt) }) };
+}
+
+/** The outermost doubts in the answers, each once. */
+export function findDoubts(answers: readonly Answer[]): readonly Answer[] {
+  const all = answers.flatMap((one) => (one.isDoubt ? one : findDoubts(one.causes ?? [])));
+  const keyOf = ({ subject, about, text }: Answer) => `${subject?.namespace} ${about} ${text}`;
+  return [...new Map(all.map((one) => [keyOf(one), one])).values()];
+}
+
+/** What an answer about several objects never covers. */
+export const NOT_EXAMINED =
+  "the responses and most logs of ready pods, addresses in secrets and files, and objects that seem unused";

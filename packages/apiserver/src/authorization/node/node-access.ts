@@ -7,7 +7,7 @@ import { type AccessAttributes, qualifiedResource, type User } from "@sagong/api
 import { type AccessRules, type Authorizer, type Decision, nodeNameOf } from "@sagong/api/access";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { requiredValueOf } from "@sagong/api/selectors";
-import { ruleAllows } from "../rbac/rule-matches.js";
+import { ruleAllows } from "@sagong/api/types";
 import type { NodeGraph } from "./node-graph.js";
 
 const LEASE_NAMESPACE = "kube-node-lease";

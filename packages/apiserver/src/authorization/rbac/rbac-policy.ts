@@ -8,7 +8,7 @@
 import type { AccessAttributes, ObjectKey, User } from "@sagong/api";
 import type { AccessRules, Authorizer, Decision } from "@sagong/api/access";
 import type { ClusterRole, PolicyRule, Role, RoleBinding, Subject } from "@sagong/api/gen/rbac-v1";
-import { ruleAllows } from "./rule-matches.js";
+import { ruleAllows } from "@sagong/api/types";
 
 /** A binding without a namespace is a cluster role binding. */
 type Binding = Pick<RoleBinding, "metadata" | "roleRef" | "subjects">;

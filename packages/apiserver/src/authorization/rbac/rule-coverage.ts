@@ -5,7 +5,7 @@
  */
 import { runWithoutPauses, type Steps } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { ALL, pathCovers } from "./rule-matches.js";
+import { RBAC_WILDCARD, pathCovers } from "@sagong/api/types";
 
 /** A rule for a single action: each list has at most one value. */
 type SingleRule = PolicyRule;
@@ -76,13 +76,13 @@ function covers(rule: PolicyRule, one: SingleRule): boolean {
 }
 
 function has(held: readonly string[] = [], wanted: readonly string[] = []): boolean {
-  return held.includes(ALL) || wanted.every((one) => held.includes(one));
+  return held.includes(RBAC_WILDCARD) || wanted.every((one) => held.includes(one));
 }
 
 function hasResource(held: readonly string[] = [], wanted: string | undefined): boolean {
-  if (wanted === undefined || held.includes(ALL) || held.includes(wanted)) return true;
+  if (wanted === undefined || held.includes(RBAC_WILDCARD) || held.includes(wanted)) return true;
   const slash = wanted.indexOf("/");
-  return slash >= 0 && held.includes(`${ALL}${wanted.slice(slash)}`);
+  return slash >= 0 && held.includes(`${RBAC_WILDCARD}${wanted.slice(slash)}`);
 }
 
 function mergeVerbs(rules: readonly SingleRule[]): readonly PolicyRule[] {

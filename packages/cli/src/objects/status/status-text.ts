@@ -38,7 +38,7 @@ const BAR_LENGTH = 10;
 const LAYOUT = { minWidth: 0, padding: 2 };
 
 export function statusText(report: StatusReport, view: StatusView): string {
-  const { incidents, progressing, apps, unchecked, changes = [] } = report;
+  const { incidents, progressing, apps, unchecked, doubts = [], changes = [] } = report;
   const { dim, command } = view.style;
   const next = (what: string, words: string): string =>
     `${dim(what)} ${command(view.hint(words + (view.hintFlags ?? "")))}`;
@@ -48,9 +48,18 @@ export function statusText(report: StatusReport, view: StatusView): string {
     ...incidents.slice(0, MAX_INCIDENTS).map((incident) => incidentLines(incident, view)),
     more(incidents.length - MAX_INCIDENTS, "incident", view),
     progressing.slice(0, MAX_INCIDENTS).map((one) => answerLine("progressing", one, view)),
+    [
+      ...doubts
+        .slice(0, MAX_INCIDENTS)
+        .map((one) => `${answerLine("suspended", one, view)} ${dim("(may be intended)")}`),
+      ...more(doubts.length - MAX_INCIDENTS, "doubt", view),
+    ],
     [...appLines(apps.slice(0, MAX_APPS), view), ...more(apps.length - MAX_APPS, "app", view)],
     changeLines(changes, view),
     unchecked.map((one) => dim(`Not checked: ${escapeLine(one)}`)),
+    report.state === "healthy" && apps.length > 0 && report.notExamined
+      ? [dim(`Not examined: ${report.notExamined}.`)]
+      : [],
     [
       incidents.length > 0
         ? next("All causes:", `sagong why${place}`)

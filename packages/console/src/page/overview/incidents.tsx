@@ -24,7 +24,7 @@ interface IncidentsProps {
 }
 
 export function Incidents({ status, onUndo }: IncidentsProps): JSX.Element {
-  const { incidents, progressing } = status;
+  const { incidents, progressing, doubts = [] } = status;
   const limit = useSignal(SHOWN_INCIDENTS);
   const hidden = incidents.length - limit.value;
   return (
@@ -41,19 +41,31 @@ export function Incidents({ status, onUndo }: IncidentsProps): JSX.Element {
           {formatCount(hidden, "more incident")}
         </Button>
       )}
-      {progressing.length > 0 && (
-        <Card title="On the way" isFlush>
-          <ul class="overview-list">
-            {progressing.slice(0, SHOWN_INCIDENTS).map((one) => (
-              <li key={`${one.subject?.namespace} ${one.about}`}>
-                <StateMark state="progressing" />
-                <Sentence answer={one} />
-              </li>
-            ))}
-          </ul>
-        </Card>
-      )}
+      <AnswerList title="On the way" state="progressing" answers={progressing} />
+      <AnswerList title="May be intended" state="suspended" answers={doubts} />
     </>
+  );
+}
+
+interface AnswerListProps {
+  readonly title: string;
+  readonly state: "progressing" | "suspended";
+  readonly answers: readonly Answer[];
+}
+
+function AnswerList({ title, state, answers }: AnswerListProps): JSX.Element | null {
+  if (answers.length === 0) return null;
+  return (
+    <Card title={title} isFlush>
+      <ul class="overview-list">
+        {answers.slice(0, SHOWN_INCIDENTS).map((one) => (
+          <li key={`${one.subject?.namespace} ${one.about} ${one.causeKey}`}>
+            <StateMark state={state} />
+            <Sentence answer={one} />
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 

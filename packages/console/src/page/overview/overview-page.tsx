@@ -68,6 +68,7 @@ function Overview({ types, namespace }: OverviewProps): JSX.Element {
           </div>
           {showsHistory && <LatestChanges namespace={status?.namespace ?? namespace} />}
         </div>
+        {status?.state === "healthy" && <p class="dim">Not examined: {status.notExamined}.</p>}
         {status?.unchecked.map((text) => (
           <p key={text} class="dim">
             Not checked: {text}
@@ -79,11 +80,11 @@ function Overview({ types, namespace }: OverviewProps): JSX.Element {
 }
 
 function Headline({ status }: { readonly status: ClusterStatus }): JSX.Element {
-  const { state, incidents, progressing, unchecked } = status;
+  const { state, incidents, progressing, unchecked, doubts = [] } = status;
   const words = {
     failing: formatCount(incidents.length, "incident"),
     progressing: `${formatCount(progressing.length, "object")} on the way`,
-    healthy: unchecked.length > 0 ? "No problem found" : "All healthy",
+    healthy: unchecked.length + doubts.length > 0 ? "No problem found" : "All healthy",
   };
   return (
     <span role="status">

@@ -7,6 +7,7 @@ import { type Answer, formatList, healthyAnswer, problemAnswer } from "../answer
 import type { Facts } from "../facts.js";
 import { findDeletion } from "../broken-reference.js";
 import { agoText } from "../moment-text.js";
+import { nameHints } from "../name-hints.js";
 
 export interface CertificateUse {
   /** The ingress or gateway that uses the secret. */
@@ -29,7 +30,7 @@ export function explainCertificate(facts: Facts, use: CertificateUse): Answer | 
   if (secret === "absent") {
     const { text, ...advice } = findDeletion(facts, SECRETS, { namespace, name }) ?? {
       text: `does not exist in ${namespace}`,
-      help: [create],
+      help: [...nameHints(facts, SECRETS, { namespace, name }), create],
     };
     return problemAnswer(about, `${needs} ${text}`, { field, ...advice });
   }

@@ -26,7 +26,11 @@ export interface PlacementBlocker {
   readonly field: string;
   readonly help?: string;
   /** Additional amount that the node would need. */
-  readonly lack?: { readonly name: string; readonly amount: number };
+  readonly lack?: {
+    readonly name: string;
+    readonly amount: number;
+    readonly isAboveCapacity?: boolean;
+  };
 }
 
 export interface NodeFit {
@@ -153,7 +157,7 @@ const DESCRIBERS: Readonly<
             key: `lack of ${name}`,
             text: `does not have enough ${name}: ${text(asked)} requested, ${text(Math.max(0, free))} of ${text(all)} free`,
             field: requestField(pod, name),
-            lack: { name, amount: asked - free },
+            lack: { name, amount: asked - free, isAboveCapacity: asked > all },
           },
         ];
       },

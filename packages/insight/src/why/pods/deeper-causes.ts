@@ -4,7 +4,7 @@
  */
 import { PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { explainMissingPermission } from "../access/explain-binding.js";
+import { explainMissingPermission, explainRefusedRequests } from "../access/explain-account.js";
 import { type Answer, problemAnswer, VERDICTS } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { findDeletionRequest } from "../broken-reference.js";
@@ -12,9 +12,10 @@ import { explainFailingTargets, type PodFailure } from "./links/explain-targets.
 import { explainFailingClaims, explainMissingPullSecrets } from "./links/next-start.js";
 import { agoText } from "../moment-text.js";
 import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
+import { isProtocolMismatch } from "./probe-text.js";
 
-/** Fields of the failures in which the program has run: it has ended, or does not become ready. */
-const OF_THE_PROGRAM = /(?:\.command|Probe|initContainers\[\d+\])$/;
+/** Fields of the failures in which the program still runs, or was stopped by a probe. */
+const OF_THE_PROGRAM = /(?:Probe|initContainers\[\d+\])$/;
 /** Maximum age of a claim's deletion that explains a failure. */
 const RECENT_MS = 60 * 60 * 1_000;
 
@@ -25,11 +26,17 @@ export function withDeeperCauses(
   { answer, ...failure }: Omit<PodFailure, "evidence"> & { readonly answer: Answer },
 ): Answer {
   const { field = "", evidence = [], causes: known = [], text } = answer;
-  const hasRun = OF_THE_PROGRAM.test(field) && !text.startsWith(VERDICTS.notStarted);
+  const { isTransient: _isTransient, ...lasting } = answer;
+  if (evidence.some(isProtocolMismatch)) return lasting;
+  const hasExited = answer.exitCode !== undefined && !field.endsWith(".memory");
+  const hasRun = hasExited || (OF_THE_PROGRAM.test(field) && !text.startsWith(VERDICTS.notStarted));
+  const isUnready = !hasExited && !answer.isTransient && field.endsWith("Probe");
   const found = hasRun
     ? [
         ...explainLostData(facts, pod),
-        ...explainMissingPermission(facts, pod, evidence),
+        ...(isUnready
+          ? explainRefusedRequests(facts, pod)
+          : explainMissingPermission(facts, pod, evidence)),
         ...explainFailingTargets(facts, pod, { ...failure, evidence }),
       ]
     : field.endsWith(".image")
@@ -38,7 +45,6 @@ export function withDeeperCauses(
   if (found.length === 0) return answer;
   const all = [...found, ...known];
   const proven = all.filter(({ isGuess }) => !isGuess);
-  const { isTransient: _isTransient, ...lasting } = answer;
   const isProven = proven.some(({ isWell }) => !isWell);
   return isProven ? { ...lasting, causes: proven } : { ...answer, causes: all };
 }

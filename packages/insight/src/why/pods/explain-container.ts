@@ -76,17 +76,17 @@ const NOT_EXECUTABLE_CODE = 126;
 
 function startHelp(
   facts: Facts,
-  pod: Stored<Pod>,
+  placed: LocatedContainer,
   { reason, message = "" }: ContainerStateWaiting,
 ): readonly string[] {
-  if (reason === HOST_PROCESS_FORBIDDEN) return hostProcessHelp(facts, pod);
+  if (reason === HOST_PROCESS_FORBIDDEN) return hostProcessHelp(facts, placed.pod);
   if (reason === "CommandRequired") return [MISSING_COMMAND];
   if (message.includes("runAsNonRoot"))
     return [
       "set securityContext.runAsUser to a number other than 0, or build the image with such a USER",
     ];
   const isMissing = ABOUT_COMMAND.test(message) && /not found|no such file/i.test(message);
-  return isMissing ? [MISSING_PROGRAM, ...templateHelp(facts, pod)] : [];
+  return isMissing ? missingProgramHelp(facts, placed) : [];
 }
 
 /** Undefined if the container runs and, if required, is ready. */
@@ -139,7 +139,7 @@ function explainNotStarted(
     {
       field: startFailureField(placed, waiting),
       ...withSetup(setup, preceding.causes ?? []),
-      help: setup ? [] : (volumeHelp(placed, [message]) ?? startHelp(facts, placed.pod, waiting)),
+      help: setup ? [] : (volumeHelp(placed, [message]) ?? startHelp(facts, placed, waiting)),
     },
   );
 }
@@ -152,7 +152,6 @@ function withSetup(setup: Answer | undefined, changes: readonly Answer[]): Pick<
 
 const MISSING_COMMAND =
   "add `command: [program, …]` to the container, in the chart's template where a chart has made it";
-const MISSING_PROGRAM = "correct the command: the program, or one that it calls, is not there";
 const OFTEN_MS = 600_000;
 /**
  * Minimum time after which a container counts as stable. Timestamps only have seconds, and a
@@ -246,6 +245,7 @@ function explainCrash(
   });
   const events = eventsAbout(facts.events(pod), container);
   const killed = livenessFailure(events);
+  const probe = /^Startup|failed startup probe/.test(killed ?? "") ? "startup" : "liveness";
   const said = [
     ...new Set([
       ...errorCauseLines((last.message ?? "").trimEnd().split("\n")),
@@ -255,7 +255,7 @@ function explainCrash(
   const why =
     killed === undefined
       ? exitText(last, container)
-      : `was ended: its liveness probe failed${probeResponseText(killed)}`;
+      : `was ended: its ${probe} probe failed${probeResponseText(killed)}`;
   const reasons = reasonsSince(events, last.startedAt).filter(canKillContainer);
   const evidence = [...(killed === undefined ? [] : [killed]), ...reasons, ...said];
   const symptom = { kind: killed === undefined ? exitSymptom(last) : "probe", evidence } as const;
@@ -268,7 +268,8 @@ function explainCrash(
     nameOf("pod", pod),
     `${crashVerdict(placed, killed === undefined && last.exitCode !== 0)}: ${containerDisplayName(placed)} ${why}${again}`,
     {
-      field: killed === undefined ? exitField(last, place) : `${place}.livenessProbe`,
+      field: killed === undefined ? exitField(last, placed) : `${place}.${probe}Probe`,
+      exitCode: last.exitCode,
       evidence,
       // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
       // program that takes the port.
@@ -277,7 +278,11 @@ function explainCrash(
         killed === undefined
           ? (ofPort ?? volumeHelp(placed, said) ?? exitHelp(facts, last, placed))
           : [
-              probeHelp(container.livenessProbe, { failure: killed, ...commandsFor(placed) }),
+              probeHelp(container[`${probe}Probe`], {
+                failure: killed,
+                container,
+                ...commandsFor(placed),
+              }),
               ...slowStartHelp(container, killed),
             ],
     },
@@ -331,8 +336,21 @@ function exitText(
   return `ended with exit code ${exitCode}`;
 }
 
-function exitField({ reason }: ContainerStateTerminated, place: string): string {
-  return reason === "OOMKilled" ? `${place}.resources.limits.memory` : `${place}.command`;
+function exitField({ reason }: ContainerStateTerminated, placed: LocatedContainer): string {
+  return reason === "OOMKilled" ? `${placed.place}.resources.limits.memory` : commandField(placed);
+}
+
+/** No single field is at fault if the container runs the command of its image. */
+function commandField({ container: { command, args }, place }: LocatedContainer): string {
+  if (command?.length) return `${place}.command`;
+  return args?.length ? `${place}.args` : place;
+}
+
+function missingProgramHelp(facts: Facts, placed: LocatedContainer): readonly string[] {
+  const fault = "the program, or one that it calls, is not there";
+  return commandField(placed) === placed.place
+    ? [`correct the image or its CMD and ENTRYPOINT: ${fault}`]
+    : [`correct the command: ${fault}`, ...templateHelp(facts, placed.pod)];
 }
 
 function exitHelp(
@@ -343,7 +361,7 @@ function exitHelp(
   const { name } = placed.container;
   if (reason === "OOMKilled")
     return [`a higher memory limit for ${name}, or a program that needs less`];
-  if (exitCode === NOT_FOUND_CODE) return [MISSING_PROGRAM, ...templateHelp(facts, placed.pod)];
+  if (exitCode === NOT_FOUND_CODE) return missingProgramHelp(facts, placed);
   if (exitCode === NOT_EXECUTABLE_CODE)
     return ["the command's file cannot be executed: check its mode and its first line"];
   if (exitCode === 0)
@@ -398,19 +416,23 @@ function explainUnready(
       status?.state?.running?.startedAt,
       last ? 0 : Math.max(warmUpMs(probe), MIN_WARM_UP_MS),
     ),
-    help: portHelp(facts, pod, evidence) ?? [probeHelp(probe, { failure, ...commandsFor(placed) })],
+    help: portHelp(facts, pod, evidence) ?? [
+      probeHelp(probe, { failure, container, ...commandsFor(placed) }),
+    ],
   });
 }
 
 /** Matches errors about a container's program. The runtime also fails for mounts and other causes. */
 const ABOUT_COMMAND = /\b(?:exec|executable|command)\b/i;
 
-function startFailureField({ place }: LocatedContainer, waiting: ContainerStateWaiting): string {
+function startFailureField(placed: LocatedContainer, waiting: ContainerStateWaiting): string {
+  const { place } = placed;
   const { reason, message = "" } = waiting;
   if (message.startsWith(MESSAGE_PARTS.annotation)) return "metadata.annotations";
   if (message.includes("runAsNonRoot")) return `${place}.securityContext`;
   if (reason === "CreateContainerConfigError") return `${place}.env`;
-  return reason === "CommandRequired" || ABOUT_COMMAND.test(message) ? `${place}.command` : place;
+  if (reason === "CommandRequired") return `${place}.command`;
+  return ABOUT_COMMAND.test(message) ? commandField(placed) : place;
 }
 
 function containerDisplayName({ container, pod }: LocatedContainer): string {

@@ -79,7 +79,7 @@ describe("explainPod()", () => {
     for (const status of [waiting, { state: last }]) {
       expect(lineOf(explainGivenPod([scheduledPod({}, status), NODE])).slice(0, 2)).toEqual([
         `cannot start its container: ${error}`,
-        "spec.containers[0].command",
+        "spec.containers[0]",
       ]);
     }
   });
@@ -333,7 +333,7 @@ describe("explainPod()", () => {
         },
       ],
       "needs configmap/settings, which does not exist in default",
-      "use configmap/setings, which exists",
+      "did you mean configmap/setings?",
     ],
     [
       "the config map lacks the key",
@@ -354,7 +354,7 @@ describe("explainPod()", () => {
       { state: { waiting: { reason: "CreateContainerConfigError", message: "no" } } },
     );
     const answer = explainGivenPod([pod, NODE, ...others]);
-    expect(lineOf(answer)).toEqual([text, "spec.containers[0].env[0].valueFrom", help]);
+    expect(lineOf(answer).slice(0, 3)).toEqual([text, "spec.containers[0].env[0].valueFrom", help]);
   });
 
   it("names the secret that a volume needs", () => {

@@ -6,7 +6,7 @@ import { hasFinished, HOST_PROCESS_FORBIDDEN, WAIT_FOR } from "@sagong/api/exten
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";
-import { explainRefusedRequests } from "../access/explain-binding.js";
+import { accountOf, explainRefusedRequests } from "../access/explain-account.js";
 import {
   type Answer,
   combineProblems,
@@ -44,6 +44,7 @@ import { explainMissingPath } from "./missing-path.js";
 import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
 import { withNodeAutoscaler } from "../owners/with-node-autoscaler.js";
+import { explainHeldClaims } from "../storage/explain-held-claims.js";
 
 /** Maximum length of a chain of pods, each of which fails because of the next one. */
 const MAX_CHAIN = 4;
@@ -106,10 +107,11 @@ function explainScheduledPod(
 
 /** A ready pod has a problem if it could not start again, cannot reach what it needs, or has old settings. */
 function explainReady(facts: Facts, pod: Stored<Pod>): Answer {
+  const mayUseApi = !facts.isSurvey && (facts.searchesLogs || accountOf(pod).name !== "default");
   const found = [
     ...explainNextStart(facts, pod),
     ...explainTargets(facts, pod),
-    ...explainRefusedRequests(facts, pod),
+    ...(mayUseApi ? explainRefusedRequests(facts, pod) : []),
     ...explainStaleVariables(facts, pod),
     ...explainStaleAddresses(facts, pod),
   ];
@@ -143,6 +145,7 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
     return (
       explainMissingClaims(facts, pod) ??
       explainUnboundClaims(facts, pod) ??
+      explainHeldClaims(facts, pod) ??
       withNodeAutoscaler(facts, pod, explainPlacement(facts, pod))
     );
   if (gate.name === WAIT_FOR) return explainDependencies(facts, pod, explainPod);
@@ -283,6 +286,9 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
   if (failed) {
     const path = explainMissingPath(facts, pod, messageOf(failed));
     if (path) return [path];
+    const isAttached = facts.events(pod).some(({ message }) => message?.startsWith("Multi-Attach"));
+    const held = isAttached && explainHeldClaims(facts, pod);
+    if (held) return [held];
     const what =
       failed.reason?.includes("Sand") || failed.reason?.includes("Net") ? "network" : "volumes";
     const message = messageOf(failed);

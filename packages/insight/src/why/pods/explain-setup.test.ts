@@ -6,7 +6,7 @@ import { CRASHING, NODE, object } from "../testing/given-objects.js";
 import { configMap } from "../testing/given-shop.js";
 import { explainFirstObject } from "../testing/why-of.js";
 
-const COMMAND = "spec.containers[0].command";
+const CONTAINER = "spec.containers[0]";
 
 function findCause(line: string, container: object, spec: object, ...more: KubeObject[]): Answer {
   const pod = object(PODS, "web", {
@@ -33,7 +33,7 @@ describe("a crashing container", () => {
     const causeFor = (file: string) =>
       findCause(`open /etc/app/${file}: no such file`, mount, settings, data);
     expect(causeFor("mime.types").text).toContain("hides the image's files in /etc/app");
-    expect(causeFor("app.ini").field).toBe(COMMAND);
+    expect(causeFor("app.ini").field).toBe(CONTAINER);
   });
 
   it("suggests fsGroup only if the pod has none and is not root", () => {
@@ -58,6 +58,6 @@ describe("a crashing container", () => {
     const [broken, clean, twoLines] = ["aHVudGVyCg==", "aHVudGVy", "YQpiCg=="];
     expect(causeFor(broken)).toMatchObject({ about: "secret/login", field: "data.TOKEN" });
     expect(JSON.stringify(causeFor(broken))).not.toMatch(/hunter|aHVudGVy/);
-    expect([causeFor(clean).field, causeFor(twoLines).field]).toEqual([COMMAND, COMMAND]);
+    expect([causeFor(clean).field, causeFor(twoLines).field]).toEqual([CONTAINER, CONTAINER]);
   });
 });

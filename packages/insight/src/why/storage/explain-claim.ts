@@ -129,12 +129,21 @@ function explainUnbound(
   const { volumeName } = claim.spec ?? {};
   if (volumeName && !storage.volumes.some(({ metadata }) => metadata.name === volumeName))
     return explainMissingVolume(facts, claim, "has no volume");
+  // No provisioner serves a claim that names its volume.
+  if (volumeName) {
+    return problemAnswer(about, `cannot get persistentvolume/${volumeName}, which it names`, {
+      field: "spec.volumeName",
+      causes: explainUnfitVolumes(claim, storage.volumes),
+      help: ["create the claim again with another volumeName, or without one"],
+    });
+  }
   // Volumes that were made by hand may have a class that is no object.
   const causes = hasProvisioner(storageClass) ? [] : explainUnfitVolumes(claim, storage.volumes);
   const names = storage.classes.map(({ metadata }) => metadata.name);
   if (className !== undefined && className !== "" && !storageClass && causes.length === 0) {
     return problemAnswer(about, `has no volume: storageclass/${className} does not exist`, {
       missing: `storageclass/${className}`,
+      causeKey: `storageclass/${className}`,
       field,
       help: [
         names.length === 0

@@ -23,6 +23,7 @@ import {
 } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
+import { nameHints } from "../name-hints.js";
 
 export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer {
   const about = nameOf("volumesnapshot", snapshot);
@@ -99,7 +100,10 @@ function explainSource(
     return problemAnswer(about, text, {
       missing: source,
       field,
-      help: ["use an existing claim in a new snapshot"],
+      help: [
+        ...nameHints(facts, PERSISTENT_VOLUME_CLAIMS, { namespace, name }),
+        "use an existing claim in a new snapshot",
+      ],
     });
   }
   if (claim && claim.status?.phase !== "Bound") {

@@ -21,6 +21,7 @@ import {
   type Question,
   type Reply,
 } from "../facts.js";
+import { ErrorTally } from "../logs/error-tally.js";
 
 export interface GivenCluster {
   /** Objects with `apiVersion` and `kind`. The first one is explained. */
@@ -36,6 +37,7 @@ export interface GivenCluster {
   /** Listeners of single pods by their names. */
   readonly listenersByPod?: Readonly<Record<string, readonly Listener[]>>;
   readonly isForeign?: boolean;
+  readonly searchesLogs?: boolean;
   readonly edits?: readonly PastEdit[];
   readonly resources?: readonly Resource[];
   readonly profiles?: FactsContext["profiles"];
@@ -62,8 +64,7 @@ export function judgeCluster<T>(
   judge: (facts: Facts) => T,
   replies: Map<string, Reply> = new Map(),
 ): T {
-  const { profiles, resources = [], inspectCertificate, isForeign = false } = cluster;
-  const context = { nowMs: Date.parse(NOW), profiles, resources, inspectCertificate, isForeign };
+  const context = { ...cluster, nowMs: Date.parse(NOW) };
   for (;;) {
     const facts = new Facts(replies, context);
     const result = judge(facts);
@@ -95,6 +96,11 @@ function reply(
   }: GivenCluster,
 ): Reply {
   if (question.kind === "log") return { kind: "lines", lines: log };
+  if (question.kind === "errors") {
+    const tally = new ErrorTally();
+    for (const line of log.slice(-question.of.tailLines)) tally.add(line);
+    return { kind: "errors", errors: tally.errors };
+  }
   if (question.kind === "listeners")
     return { kind: "listeners", listeners: listenersByPod?.[question.of.pod] ?? listeners };
   if (question.kind === "edits")

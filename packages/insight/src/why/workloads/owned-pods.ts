@@ -21,6 +21,7 @@ import { explainStaleAddresses } from "../pods/links/stale-addresses.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { mergeSimilarAnswers, withAlike } from "../similar-answers.js";
 import { explainRefusedPods } from "./creation-failure.js";
+import { findDoubts } from "../remarks.js";
 
 /**
  * Maximum number of pods whose logs and events are read. The pods of one owner usually have the
@@ -198,6 +199,11 @@ export function explainReadyWorkload(
     withCauses(withMissingImages(facts, healthyAnswer(about, text), pods), [
       ...own,
       ...remarks.filter(({ isWell }) => isWell),
+      ...findDoubts(
+        sampleReadyPods(facts, pods)
+          .slice(0, 1)
+          .map((pod) => explainPod(facts, pod)),
+      ),
     ])
   );
 }

@@ -2,18 +2,21 @@
 import { NAMESPACES, SERVICES, type Stored } from "@sagong/api";
 import { ALL_PORTS } from "@sagong/api/extensions";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
-import { isReady } from "@sagong/api/types";
 import { similarNames } from "@sagong/base";
 import { type Answer, formatList, nameOf, problemAnswer } from "../../answer.js";
 import { findDeletion } from "../../broken-reference.js";
 import type { Facts } from "../../facts.js";
-import { remarkInSurvey } from "../../remarks.js";
+import { LOOKUP_FAILURE } from "../../logs/error-tally.js";
+import { judgeSuspicion, lastErrors } from "../../logs/recent-errors.js";
+import { nameHints } from "../../name-hints.js";
+import { asDoubt } from "../../remarks.js";
 import { explainBlockedClient, explainBlockedDns } from "../../services/blocked-connections.js";
 import { explainNoEndpoints, type PodsExplainer } from "../../services/explain-endpoints.js";
 import { answersPartly } from "../../services/explain-wide-selector.js";
 import { matchedPods, portsText } from "../../services/service-pods.js";
 import { subjectOf } from "../../subjects.js";
 import { isFromCompose, type PodTarget, targetsOf } from "./pod-targets.js";
+import { explainClosedEgress } from "./closed-egress.js";
 
 /** The failure of a pod, for which a service may be the reason. */
 export interface PodFailure {
@@ -26,12 +29,15 @@ export interface PodFailure {
 const ABOUT_NETWORK =
   /connect|refused|reach|resolv|ENOTFOUND|EAI_AGAIN|ETIMEDOUT|timeout|timed out|lookup|no such host|unknown ?host|bad address|unavailable|database|waiting|probe failed/i;
 const ABOUT_DNS = /resolv|ENOTFOUND|EAI_AGAIN|lookup|no such host|unknown ?host|bad address/i;
+/** Programs work without the receivers of their traces and metrics. */
+const TELEMETRY = /otel|otlp|trac(?:e|ing)|jaeger|zipkin|metric|statsd|collector|telemetry/i;
 
 /** Faults of a ready pod's connections. A service without pods is that service's own problem. */
 export function explainTargets(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const targets = targetsOf(facts, pod);
+  const blocked = explainBlockedDns(facts, pod, targets.length > 0);
   return [
-    ...explainBlockedDns(facts, pod, targets.length > 0),
+    ...(blocked.length > 0 ? blocked : explainClosedEgress(facts, pod)),
     ...targets
       .flatMap((target) => explainTarget(facts, pod, target) ?? [])
       .filter((one) => !one.isGuess),
@@ -45,7 +51,7 @@ export function explainFailingTargets(
   failure: PodFailure,
 ): readonly Answer[] {
   const said = failure.evidence.join("\n");
-  const words = new Set(said.split(/[^\w.-]+/).flatMap((one) => [one, one.split(".")[0] ?? ""]));
+  const words = hostWordsOf(said);
   const isLikely = said === "" || ABOUT_NETWORK.test(said);
   const named = targetsOf(facts, pod);
   const logged = ABOUT_NETWORK.test(said) ? targetsInLog(facts, pod, words) : [];
@@ -53,15 +59,23 @@ export function explainFailingTargets(
     ...named,
     ...logged.filter(({ name }) => named.every((one) => one.name !== name)),
   ];
+  // A failed probe says nothing about the names that the program needs.
+  const needsProof = said.includes("probe failed") && !ABOUT_DNS.test(said);
   const answers = targets.flatMap((target) => {
-    const answer =
-      explainTarget(facts, pod, target) ?? explainSilentService(facts, pod, { target, failure });
+    const answer = target.service
+      ? (explainTarget(facts, pod, target) ?? explainSilentService(facts, pod, { target, failure }))
+      : explainUnknownName(facts, pod, target, needsProof);
     if (!answer) return [];
     const { isGuess, ...rest } = answer;
     const isNamed = words.has(target.name) || words.has(target.service?.spec?.clusterIP ?? " ");
     return isNamed || (isLikely && !isGuess) ? rest : { ...rest, isGuess: true };
   });
   return [...explainBlockedDns(facts, pod, targets.length > 0 || ABOUT_DNS.test(said)), ...answers];
+}
+
+/** The words of a text, and the first label of each. */
+function hostWordsOf(text: string): ReadonlySet<string> {
+  return new Set(text.split(/[^\w.-]+/).flatMap((one) => [one, one.split(".")[0] ?? ""]));
 }
 
 /** Services of the pod's namespace whose name or address is in its log. */
@@ -89,7 +103,7 @@ function targetProblem(
 
 function explainTarget(facts: Facts, pod: Stored<Pod>, target: PodTarget): Answer | undefined {
   const { service, port } = target;
-  if (!service) return explainUnknownName(facts, pod, target);
+  if (!service) return explainUnknownName(facts, pod, target, true);
   const unresolved = explainMachineResolver(pod, target);
   if (unresolved) return unresolved;
   const ports = usedPorts(service, port);
@@ -132,7 +146,13 @@ export function hasFixedPorts({ metadata, spec }: Service): boolean {
   return !isDirect && metadata.annotations?.[ALL_PORTS] !== "true";
 }
 
-function explainUnknownName(facts: Facts, pod: Stored<Pod>, target: PodTarget): Answer {
+/** With `needsProof`, a name that may be optional is a problem only if the log confirms it. */
+function explainUnknownName(
+  facts: Facts,
+  pod: Stored<Pod>,
+  target: PodTarget,
+  needsProof: boolean,
+): Answer {
   const { namespace, name } = target;
   const deletion = findDeletion(facts, SERVICES, { namespace, name });
   if (deletion) {
@@ -145,14 +165,28 @@ function explainUnknownName(facts: Facts, pod: Stored<Pod>, target: PodTarget): 
   const answer = targetProblem(pod, target, `service/${name} does not exist in ${namespace}`, {
     missing: `service/${name}`,
     help:
-      hints.length > 0 ? hints : [`correct the address, or create service/${name} in ${namespace}`],
-    ...(!isAddress && { isGuess: true }),
+      hints.length > 0
+        ? hints
+        : [
+            ...nameHints(facts, SERVICES, target),
+            `correct the address, or create service/${name} in ${namespace}`,
+          ],
+    causeKey: `${namespace} service/${name}`,
   });
   // The machine's DNS may know a short name, and a missing namespace may be an optional product's.
   const mayBeMeant =
     !target.isQualified || facts.find(NAMESPACES, { name: namespace }) === "absent";
-  const isDoubtful = isReady(pod) && mayBeMeant && hints.length === 0;
-  return isDoubtful && !facts.isPrediction ? remarkInSurvey(facts, answer) : answer;
+  const isDoubtful = needsProof && mayBeMeant && hints.length === 0;
+  const unproven = isAddress ? answer : { ...answer, isGuess: true };
+  if (!isDoubtful || facts.isPrediction) return unproven;
+  const errors = lastErrors(facts, pod).filter(
+    ({ line }) =>
+      (LOOKUP_FAILURE.test(line) || /connect|dial/i.test(line)) && hostWordsOf(line).has(name),
+  );
+  const mayBeHost = isAddress || errors.length > 0 || /_HOST$/.test(target.variable ?? "");
+  if (!mayBeHost) return unproven;
+  const judged = judgeSuspicion(facts, answer, errors);
+  return TELEMETRY.test(`${target.variable} ${name}`) ? asDoubt(judged) : judged;
 }
 
 /** Suggests services with a similar name, or with the same name in another namespace. */
@@ -161,7 +195,7 @@ export function serviceNameHints(
   { namespace, name }: { readonly namespace: string; readonly name: string },
 ): readonly string[] {
   const names = (facts.list(SERVICES, namespace) ?? []).map(({ metadata }) => metadata.name);
-  const similar = similarNames(name, names).map((one) => `use service/${one}, which exists`);
+  const similar = similarNames(name, names).map((one) => `did you mean service/${one}?`);
   if (similar.length > 0) return similar;
   const elsewhere = (facts.list(SERVICES) ?? [])
     .filter(({ metadata }) => metadata.name === name)

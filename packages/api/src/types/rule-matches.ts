@@ -2,10 +2,10 @@
  * Evaluates whether a rule of a role allows a request (k8s.io/kubernetes
  * pkg/apis/rbac/v1/evaluation_helpers.go). Pure.
  */
-import type { AccessAttributes } from "@sagong/api";
-import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
+import type { AccessAttributes } from "../user.js";
+import type { PolicyRule } from "../gen/rbac-v1.js";
 
-export const ALL = "*";
+export const RBAC_WILDCARD = "*";
 
 export function ruleAllows(rule: PolicyRule, attributes: AccessAttributes): boolean {
   if (!includesOrWildcard(rule.verbs, attributes.verb)) return false;
@@ -18,7 +18,7 @@ export function ruleAllows(rule: PolicyRule, attributes: AccessAttributes): bool
 }
 
 function includesOrWildcard(values: readonly string[] | undefined, wanted: string): boolean {
-  return values !== undefined && (values.includes(wanted) || values.includes(ALL));
+  return values !== undefined && (values.includes(wanted) || values.includes(RBAC_WILDCARD));
 }
 
 /**
@@ -27,9 +27,9 @@ function includesOrWildcard(values: readonly string[] | undefined, wanted: strin
  */
 function resourceMatches(resources: readonly string[] | undefined, wanted: string): boolean {
   if (resources === undefined) return false;
-  if (resources.includes(wanted) || resources.includes(ALL)) return true;
+  if (resources.includes(wanted) || resources.includes(RBAC_WILDCARD)) return true;
   const slash = wanted.indexOf("/");
-  return slash >= 0 && resources.includes(`${ALL}${wanted.slice(slash)}`);
+  return slash >= 0 && resources.includes(`${RBAC_WILDCARD}${wanted.slice(slash)}`);
 }
 
 /** A rule with resource names does not allow requests without a name, such as lists and creations. */
@@ -43,5 +43,7 @@ function pathMatches(paths: readonly string[] | undefined, wanted: string): bool
 
 /** A trailing star matches any remaining text, including empty text. */
 export function pathCovers(path: string, wanted: string): boolean {
-  return path === wanted || (path.endsWith(ALL) && wanted.startsWith(path.replace(/\*+$/, "")));
+  return (
+    path === wanted || (path.endsWith(RBAC_WILDCARD) && wanted.startsWith(path.replace(/\*+$/, "")))
+  );
 }

@@ -1,0 +1,23 @@
+/** Reduces the obstacles of a waiting pod to one cause, so that the pod gives one incident. Pure. */
+import { type Answer, withCauses } from "../why/answer.js";
+import type { NodeFit } from "../why/placement/check-placement.js";
+
+/** Whether the answer repeats the obstacle of a node. */
+export function isObstacle({ text }: Answer, nodes: readonly NodeFit[]): boolean {
+  return nodes.some(({ obstacles }) => obstacles.some((one) => one.text === text));
+}
+
+/** Pods share a cause if they meet the same obstacle, or would all fit if the nodes had more room. */
+export function placementCause(
+  causes: readonly Answer[],
+  nodes: readonly NodeFit[],
+): Answer | undefined {
+  // Most clusters have tainted nodes that are not meant for the pod.
+  const main = causes.find(({ field }) => field !== "spec.tolerations") ?? causes[0];
+  if (!main) return undefined;
+  const shortage = nodes
+    .flatMap(({ obstacles }) => obstacles)
+    .find(({ field, lack }) => field === main.field && lack && !lack.isAboveCapacity);
+  const others = causes.filter((one) => one !== main);
+  return { ...withCauses(main, others), causeKey: shortage?.key ?? `${main.field} ${main.text}` };
+}

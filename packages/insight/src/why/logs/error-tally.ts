@@ -1,0 +1,51 @@
+/** Collects the errors in a log of any length. Lines that differ only in numbers are one error. Pure. */
+
+export interface LoggedError {
+  /** The last such line. */
+  readonly line: string;
+  readonly count: number;
+  /** Time of the last such line. NaN if the log has no timestamps. */
+  readonly atMs: number;
+}
+
+const MAX_ERRORS = 200;
+const MAX_LINE_LENGTH = 1_000;
+/** Only the beginning of a line decides which error it is. */
+const KEY_LENGTH = 400;
+/** The prefix that the log option `timestamps` adds. */
+const TIMESTAMP = /^\d{4}-\d\d-\d\dT\S+ /;
+/** Levels of common loggers, klog's prefix, and names of exceptions. */
+const LEVEL = /(?:ERROR|FATAL|PANIC|CRITICAL|SEVERE)\b|^[EF]\d{4} |(?:Error|Exception):/;
+/** The word "error" alone is not enough: it also occurs in paths and counters. */
+const WORDS =
+  /[=":[\t](?:error|fatal|panic|crit|emerg)(?:"[,} ]|[\]\t ])|(?:error|fatal|panic): |failed to |is forbidden|(?:permission|access) denied|connection refused|ECONNREFUSED|ETIMEDOUT|timed out|i\/o timeout/i;
+/** Failed lookups in the words of Go, Node.js, Java, curl, BusyBox, glibc, musl and gRPC. */
+export const LOOKUP_FAILURE: RegExp =
+  /no such host|lookup \S+ on |ENOTFOUND|EAI_AGAIN|unknown ?host|(?:not|n't|unable to) resolve|bad address|name resol(?:ution|ver error)|service not known|NXDOMAIN|no servers could be reached/i;
+
+export class ErrorTally {
+  readonly #errors = new Map<string, { line: string; count: number; time: string }>();
+
+  /** The latest error comes last. */
+  get errors(): readonly LoggedError[] {
+    return [...this.#errors.values()].map(({ line, count, time }) => ({
+      line,
+      count,
+      atMs: Date.parse(time.trim()),
+    }));
+  }
+
+  add(text: string): void {
+    const [time = ""] = TIMESTAMP.exec(text) ?? [];
+    const line = text.slice(time.length, time.length + MAX_LINE_LENGTH);
+    if (!LEVEL.test(line) && !WORDS.test(line) && !LOOKUP_FAILURE.test(line)) return;
+    const key = line.slice(0, KEY_LENGTH).replaceAll(/[a-f\d]{4,}|\d+/g, "");
+    const count = (this.#errors.get(key)?.count ?? 0) + 1;
+    this.#errors.delete(key);
+    this.#errors.set(key, { line, count, time });
+    if (this.#errors.size > MAX_ERRORS) {
+      const [oldest = ""] = this.#errors.keys();
+      this.#errors.delete(oldest);
+    }
+  }
+}
