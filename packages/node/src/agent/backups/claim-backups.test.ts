@@ -101,13 +101,23 @@ function openWithScript(script: string): ClaimRepository {
 /** Retries without end, with the output of restic 0.18.1 against MinIO. */
 function openRetrying(reason: string): ClaimRepository {
   return openWithScript(`#!/bin/sh
-case "$*" in *" init") echo init > ../called; exit;; esac
+case "$*" in *" init"*) echo init > ../called; exit;; esac
 for n in 1 2 3; do echo "Stat(<config/>) returned error, retrying after $n.095s: Stat: ${reason}" >&2; done
 exec /bin/sleep 600`);
 }
 
 it("a missing bucket is created, although restic keeps retrying", async () => {
   await openRetrying("The specified bucket does not exist").createIfMissing();
+  expect(readFileSync(join(dataDir, "called"), "utf8")).toBe("init\n");
+});
+
+it("restic 0.11 creates a repository, although it cannot choose the version", async () => {
+  await openWithScript(`#!/bin/sh
+case "$*" in
+  *--repository-version*) echo "unknown flag: --repository-version" >&2; exit 1;;
+  *" init") echo init > ../called;;
+  *) echo "unable to open config file: no such file" >&2; exit 1;;
+esac`).createIfMissing();
   expect(readFileSync(join(dataDir, "called"), "utf8")).toBe("init\n");
 });
 

@@ -72,7 +72,11 @@ export class ClaimRepository {
 
   async createIfMissing(): Promise<void> {
     if (await this.#query(["cat", "config"])) return;
-    this.#check("create", await this.#run({ args: ["init"], timeoutMs: QUERY_TIMEOUT_MS }));
+    const init = (...flags: readonly string[]): Promise<ResticResult> =>
+      this.#run({ args: ["init", ...flags], timeoutMs: QUERY_TIMEOUT_MS });
+    // Any server may have to restore. restic before 0.14 reads only version 1, and lacks the flag.
+    const result = await init("--repository-version=1");
+    this.#check("create", result.stderr.includes("unknown flag") ? await init() : result);
   }
 
   /** The oldest snapshot comes first. Empty if the repository does not exist. */

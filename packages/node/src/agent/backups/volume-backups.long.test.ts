@@ -84,6 +84,13 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     expect(readdirSync(dirname(folder))).toHaveLength(1);
   });
 
+  it("have the format that restic before 0.14 reads", () => {
+    const env = { ...process.env, RESTIC_PASSWORD: "right" };
+    const args = ["--no-cache", "--no-lock", "-r", openRepository("right").address];
+    const { stdout } = spawnSync("restic", [...args, "cat", "config"], { env, encoding: "utf8" });
+    expect(stdout).toContain('"version": 1');
+  });
+
   it("come back with owners, modes and links, and keep the previous data", async () => {
     writeFileSync(join(folder, "rows"), "later");
     await stage("files");
