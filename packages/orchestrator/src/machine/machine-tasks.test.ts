@@ -13,6 +13,8 @@ it.each([
 ])("MachineTasks.close() does not wait for the answer to $write", async ({ annotations }) => {
   const server = createServer((request, response) => {
     if (request.method === "PATCH") server.emit("patch");
+    // The API server refuses a worker the config maps of the control plane.
+    else if (request.url?.includes("/configmaps/")) response.writeHead(403).end();
     else response.end(JSON.stringify({ metadata: { name: "one", annotations } }));
   });
   const listening = await listen(server, { host: "127.0.0.1", port: 0 });

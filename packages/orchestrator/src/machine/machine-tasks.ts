@@ -98,12 +98,15 @@ export class MachineTasks {
   /** Runs one check. Returns true if no further checks are needed. */
   async #check(): Promise<boolean> {
     const { client } = this.#dependencies;
-    const { nodeName: name, machineId } = this.#options;
+    const { nodeName: name, machineId, isControlPlane } = this.#options;
     const { signal } = this.#closing;
     await this.#revoke();
     const node = await ifFound(client.get(NODES, { name }, { signal }));
     if (!node || readMachineAnnotation(node, "machine") !== machineId) {
-      const removed = await ifFound(client.get(CONFIG_MAPS, REMOVED_MACHINES, { signal }));
+      // A worker may not read this list. Its revoked certificate tells it of its removal.
+      const removed = isControlPlane
+        ? await ifFound(client.get(CONFIG_MAPS, REMOVED_MACHINES, { signal }))
+        : undefined;
       if (wasRemoved(removed, machineId)) {
         this.#handleRemoval();
         return true;
