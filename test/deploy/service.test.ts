@@ -51,7 +51,7 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
 
   const admin = (words: string): Promise<string> => site.servers.a.runOrThrow(`${SAGONG} ${words}`);
   const onAll = (line: string): Promise<string[]> =>
-    Promise.all(all.map((one) => one.runOrThrow(line)));
+    Promise.all(all.map((one) => one.runOrThrow(line, { timeoutMs: 2 * WAIT_MS })));
   const waitFor = (server: TestServer, line: string): Promise<unknown> =>
     retryUntil(`${server.name}: ${line}`, WAIT_MS, () => server.runOrThrow(line));
   const waitUntilReady = (server: TestServer): Promise<unknown> =>
@@ -104,6 +104,8 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
   it("keeps pods during a restart", async () => {
     await onAll("systemctl restart sagong");
     for (const server of all) await waitUntilReady(server);
+    const logs = await onAll("journalctl -u sagong; cat /srv/.sagong/log/*.log; true");
+    expect(logs.join()).not.toContain("lost its network");
     expect(await onAll("cat /opt/pod")).toEqual(all.map(() => "start"));
   });
 
@@ -124,7 +126,7 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
 
   it("makes a removed node a stranger", async () => {
     const { a, worker } = site.servers;
-    await admin("node remove worker");
+    expect(await admin("node remove worker 2>&1")).not.toContain("remain valid");
     await waitFor(worker, "! systemctl is-active sagong");
     await waitFor(worker, `timeout 1 bash -c ': </dev/tcp/${a.address}/6443'; [ $? = 124 ]`);
   });

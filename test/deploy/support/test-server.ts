@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Machine } from "../../support/machines.js";
 import { repositoryRoot } from "../../support/repository-root.js";
-import { type Outcome, run } from "../../support/tools.js";
+import { type Outcome, run, type RunOptions } from "../../support/tools.js";
 import { retryUntil } from "../../support/until.js";
 import { connectServer, LAPTOP_ADDRESS, PUBLIC_SUBNET, SUBNET } from "./cloud-network.js";
 
@@ -69,12 +69,12 @@ export class TestServer {
   }
 
   /** Runs a command line as root, without ssh. Does not throw for a non-zero exit code. */
-  run(line: string): Promise<Outcome> {
-    return this.#running().run([...ENTER, "sh", "-c", line]);
+  run(line: string, options?: RunOptions): Promise<Outcome> {
+    return this.#running().run([...ENTER, "sh", "-c", line], options);
   }
 
-  async runOrThrow(line: string): Promise<string> {
-    const { code, stdout, stderr } = await this.run(line);
+  async runOrThrow(line: string, options?: RunOptions): Promise<string> {
+    const { code, stdout, stderr } = await this.run(line, options);
     if (code === 0) return stdout.trim();
     throw new Error(`${this.name}: ${line}: exit code ${code}: ${stderr}${stdout}`);
   }

@@ -176,7 +176,8 @@ export class CniNetwork implements PodNetwork {
     if (result === undefined || !isNamespace(namespace)) return false;
     if (!canCheck(list)) return true;
     try {
-      for (const plugin of pluginsFor(pod, list)) {
+      // portmap fails the check of a healthy pod: it looks for IPv4 rules among those for IPv6.
+      for (const plugin of list.plugins.filter(({ type }) => type !== "portmap")) {
         await this.#callPlugin(attachment, plugin, { command: "CHECK", namespace, pod });
       }
       return true;
