@@ -131,6 +131,7 @@ async function releaseWithFullDisks(
   const frees = await Promise.all(servers.map((server) => server.fillDisk(leftBytes)));
   try {
     await new Promise((resolve) => setTimeout(resolve, FULL_DISK_MS));
+    assert.doesNotMatch((await inspect(journey, ["get", "nodes"])).output, /NotReady/);
     return await sagong(journey, DEPLOY);
   } finally {
     await Promise.all(frees.map((free) => free()));

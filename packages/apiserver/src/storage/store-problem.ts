@@ -1,4 +1,4 @@
-import { AlarmType, type EtcdClient } from "@sagong/kv/client";
+import { AlarmType, type EtcdClient, FULL_ALONE_TEXT } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 
 const TIMEOUT_MS = 2_000;
@@ -18,4 +18,15 @@ export async function findWriteRefusal(
   if (active.has(AlarmType.NOSPACE))
     return "alarm NOSPACE: only deletions are accepted until there is room";
   return undefined;
+}
+
+/**
+ * Whether this server's member refuses writes that the other members accept. Clients must then move
+ * to another server. Otherwise a node could not renew its lease, and would lose its pods.
+ */
+export function isMemberFullAlone(store: Pick<EtcdClient, "status">): Promise<boolean> {
+  return store.status({ timeoutMs: TIMEOUT_MS }).then(
+    ({ errors }) => errors.includes(FULL_ALONE_TEXT),
+    () => false, // The check `etcd` reports a store that does not answer.
+  );
 }

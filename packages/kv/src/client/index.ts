@@ -11,6 +11,7 @@ export {
 export { wasNotSent } from "./endpoints.js";
 export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.js";
 export { createReloadingReader } from "../tls/reload-files.js";
+export { FULL_ALONE_TEXT } from "../errors/space-shortage.js";
 export { findShortage } from "./find-shortage.js";
 export { hasReachedQuota } from "./has-reached-quota.js";
 export { namespacedClient } from "./namespaced-client.js";

@@ -9,3 +9,6 @@ export const SHORTAGE_TEXTS = {
 } as const;
 
 export type Shortage = keyof typeof SHORTAGE_TEXTS;
+
+/** The status error of a member whose clients should move. etcd's status has no field for this. */
+export const FULL_ALONE_TEXT = "sagong: the disk is full, but other members accept writes";

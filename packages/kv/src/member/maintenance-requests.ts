@@ -11,7 +11,7 @@ import type { Caller } from "../authentication/authenticator.js";
 import type { SnapshotStreams } from "../backup/send-snapshot.js";
 import type { MemberChanges } from "../cluster/member-changes.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import { SHORTAGE_TEXTS } from "../errors/space-shortage.js";
+import { FULL_ALONE_TEXT, SHORTAGE_TEXTS } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
 import {
   AlarmAction,
@@ -62,6 +62,7 @@ interface MaintenanceRequestsParts {
   readonly machine: Pick<KvStateMachine, "replacement">;
   readonly reads: LinearizableReads;
   readonly quota: Quota;
+  readonly isFullAlone: () => boolean;
   readonly declarations: AlarmsAndDowngrade;
   readonly isLearner: () => boolean;
   /** Whether the member's data is damaged and being replaced. */
@@ -136,6 +137,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
       errors.push(`${whose}alarm:${ALARM_NAMES.get(alarm)} `);
     }
     if (quota.shortage) errors.push(SHORTAGE_TEXTS[quota.shortage]);
+    if (this.#parts.isFullAlone()) errors.push(FULL_ALONE_TEXT);
     return StatusResponse.create({
       header: this.#parts.header(store.revision),
       version: ETCD_API_VERSION,

@@ -72,6 +72,7 @@ export function openRequests(
       changes: parts.membership.changes,
       raft,
       quota: upkeep.quota,
+      isFullAlone: () => upkeep.isFullAlone(),
       quotaBytes: config.quotaBackendBytes,
       snapshots: new SnapshotStreams({
         ...state,

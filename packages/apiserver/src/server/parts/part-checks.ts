@@ -1,17 +1,20 @@
 /**
  * Health checks of the server's parts. Each has the name of the check or start hook that covers the
  * same work in kube-apiserver. Several names share a condition where one part does the work of
- * several hooks. Readiness requires only the first objects: a request that needs another part waits
- * for that part, or is told to retry.
+ * several hooks. Readiness requires only the first objects and the store: a request that needs
+ * another part waits for that part, or is told to retry.
  */
 import { isLogDraining } from "@sagong/base/real";
+import type { EtcdClient } from "@sagong/kv/client";
 import type { AggregatedApis } from "../../aggregation/aggregated-apis.js";
 import type { Registry } from "../../registry/registry.js";
+import { isMemberFullAlone } from "../../storage/store-problem.js";
 import type { AccessControl } from "../access-control.js";
 import type { BootstrapObjects, BootstrapStep } from "../bootstrap-objects.js";
 import type { HealthCheck } from "../health.js";
 
 export interface CheckedParts {
+  readonly store: Pick<EtcdClient, "status">;
   readonly registry: Pick<Registry, "catalogue" | "hasLoadedCaches">;
   readonly access: Pick<AccessControl, "hasRoles">;
   readonly apis: Pick<AggregatedApis, "hasSynced">;
@@ -29,6 +32,12 @@ export function createPartChecks(parts: CheckedParts): readonly HealthCheck[] {
       requiredFor: "readiness",
       passes: hasFirstObjects,
       problem: "the first namespaces do not exist yet",
+    },
+    {
+      name: "etcd-readiness",
+      requiredFor: "readiness",
+      passes: async () => !(await isMemberFullAlone(parts.store)),
+      problem: "the disk of its store member is full",
     },
     ...checksOf(["log"], isLogDraining, "the log cannot be written"),
     ...checksOf(
