@@ -23,7 +23,11 @@ export const closedServers: Step = async (journey) => {
 
 export async function scanTcp({ site }: Journey, server: TestServer): Promise<readonly number[]> {
   const scan = `nmap -n -Pn -sS -p- --min-rate=20000 ${server.publicAddress}`;
-  return portsIn(await site.laptop.runOrThrow(scan, { timeoutMs: TOOL_MS }), /^(\d+)\/tcp +open/gm);
+  const listening = portsIn(await server.runOrThrow("ss -Hltn"), /:(\d+) /g);
+  // The fast scan may lose packets. So each port with a listener gets a slow scan, too.
+  const slow = `nmap -n -Pn -sT -p ${listening.join()} ${server.publicAddress}`;
+  const found = await site.laptop.runOrThrow(`${slow} && ${scan}`, { timeoutMs: 2 * TOOL_MS });
+  return portsIn(found, /^(\d+)\/tcp +open/gm);
 }
 
 /** A silent port looks like a filtered one. So the server records which datagrams pass its filters. */

@@ -26,7 +26,7 @@ export const upgrade: Step = async (journey) => {
   journey.version = old.version;
   // The scan and the capture must be able to fail.
   const open = await scanTcp(journey, servers.a);
-  assert.ok(open.includes(6443));
+  assert.ok(open.includes(6443), `the scan misses port 6443: ${open.join()}`);
   assert.ok((await captureClearTexts(journey)).includes("orders"));
   const { result, visits } = await withVisitors(journey, async () => {
     const version = changeOneLine(journey);
