@@ -43,7 +43,7 @@ export async function connectToAgent(
   const trusted = isKubelet && kubelets ? kubelets.ca : ca;
   const rejectUnauthorized = trusted !== undefined;
   const secureContext = secureContextOf({ ca: trusted ?? ca, cert, key });
-  const socket = connect({ host, port, secureContext, rejectUnauthorized });
+  const socket = connect({ host, port, secureContext, rejectUnauthorized }).setNoDelay();
   try {
     await once(socket, "secureConnect", { signal });
     const { raw, subject } = socket.getPeerCertificate();
