@@ -75,7 +75,7 @@ const isIngress = (object: KubeObject): boolean =>
 /** The addresses of an Ingress that get no certificate by ACME. */
 function urlsOf(object: KubeObject, requests: readonly AcmeRequest[]): readonly string[] {
   const { rules = [], tls = [] } = (isIngress(object) && (object as Ingress).spec) || {}; // The kind is checked.
-  return [...new Set(rules.flatMap(({ host }) => host ?? []))]
+  return [...new Set(rules.map(({ host = "ADDRESS-OF-A-SERVER" }) => host))]
     .filter((host) => !requests.some(({ hosts }) => hosts.includes(host)))
     .map(
       (host) => `${tls.some(({ hosts }) => hosts?.includes(host)) ? "https" : "http"}://${host}`,
