@@ -215,12 +215,13 @@ function healthySummary(answers: readonly Answer[], view: ExplanationView): stri
   if (answers.length === 1 || count === 0) return "";
   const blocks = findDoubts(healthy).map((one) => explanationText(withOwnNamespace(one), view));
   const doubts = blocks.length === 0 ? "" : `This may be intended:\n${blocks.join("")}\n`;
+  const limits = `Not examined: ${NOT_EXAMINED}.\nTo search the logs of a workload, ask about it.\n`;
   if (count < answers.length)
-    return `\n${doubts}${count === 1 ? "1 more is" : `${count} more are`} healthy.\n`;
+    return `\n${doubts}${count === 1 ? "1 more is" : `${count} more are`} healthy.\n${limits}`;
   const verdict = doubts
     ? `No certain problem in ${count} objects.`
     : `All ${count} objects are healthy.`;
-  return `${doubts}${verdict}\nNot examined: ${NOT_EXAMINED}. To search its logs, ask about one workload.\n`;
+  return `${doubts}${verdict}\n${limits}`;
 }
 
 function formatValue(value: unknown, format: OutputFormat): string {

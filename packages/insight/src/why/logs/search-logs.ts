@@ -26,8 +26,8 @@ import type { LoggedError } from "./error-tally.js";
 
 const MAX_CONTAINERS = 4;
 /** The containers share these two limits. */
-const MAX_LINES = 240_000;
-const MAX_BYTES = 24 * 1024 * 1024;
+const MAX_LINES = 120_000;
+const MAX_BYTES = 18 * 1024 * 1024;
 const SHOWN_ERRORS = 3;
 
 export function withLoggedErrors(
