@@ -183,7 +183,7 @@ function explainUnknownName(
     ({ line }) =>
       (LOOKUP_FAILURE.test(line) || /connect|dial/i.test(line)) && hostWordsOf(line).has(name),
   );
-  const mayBeHost = isAddress || errors.length > 0 || /_HOST$/.test(target.variable ?? "");
+  const mayBeHost = isAddress || errors.length > 0 || target.variable?.endsWith("_HOST");
   if (!mayBeHost) return unproven;
   const judged = judgeSuspicion(facts, answer, errors);
   return TELEMETRY.test(`${target.variable} ${name}`) ? asDoubt(judged) : judged;
