@@ -18,7 +18,7 @@ import { claimPodRange, removeFolder } from "@sagong/orchestrator/parts";
 import { EtcdProcess } from "./etcd-process.js";
 import { createKubeApiServer } from "./kube-apiserver.js";
 import { SAGONG } from "./sagong-program.js";
-import { findTool } from "./tools.js";
+import { findTool, run } from "./tools.js";
 import { retryUntil } from "./until.js";
 
 export interface OriginalOptions {
@@ -82,6 +82,12 @@ export class OriginalCluster {
 
   async start(): Promise<void> {
     await this.#startApiServer();
+    // The controller manager exits if the server is not healthy within ten seconds.
+    await retryUntil("kube-apiserver is ready", WAIT_MS, async () => {
+      const words = ["get", "--raw=/readyz", `--kubeconfig=${this.kubeconfig}`];
+      const { code, stderr } = await run(findTool("kubectl") ?? "kubectl", words);
+      if (code !== 0) throw new Error(stderr);
+    });
     await this.#startController("kube-scheduler", []);
     await this.#startController("kube-controller-manager", [
       "--use-service-account-credentials",
