@@ -1,4 +1,5 @@
 /** The API server and its settings. */
+export type { AdmissionReader, AdmissionRequest } from "./admission/admission.js";
 export { AdmissionChain } from "./admission/admission-chain.js";
 export { checkPluginNames, parsePluginNames, pluginNames } from "./admission/admission-settings.js";
 export { createAdmission } from "./admission/create-admission.js";
@@ -21,6 +22,7 @@ export {
   JOINING_NODES,
 } from "./authorization/defaults/bootstrap-token-roles.js";
 export { RbacPolicy } from "./authorization/rbac/rbac-policy.js";
+export { findUncoveredRules } from "./authorization/rbac/rule-coverage.js";
 export {
   AUTHORIZATION_MODES,
   type AuthorizationMode,

@@ -2,6 +2,7 @@
  * Starts a scheduler that works while it holds its lease. Default name of the lease:
  * `kube-scheduler`.
  */
+import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   type ComponentDependencies,
   ControllerContext,
@@ -33,6 +34,8 @@ export interface SchedulerOptions {
   readonly settings?: SchedulerSettings | undefined;
   /** Resolves in a later turn of the event loop. Default: the event loop of Node.js. */
   readonly nextTurn?: () => Promise<void>;
+  /** For simulations: pods that take room on their nodes, but are not on the server. */
+  readonly fixedPods?: readonly Pod[];
   /** Called after each search for a node. */
   readonly onDecision?: (decision: Decision) => void;
 }
@@ -96,7 +99,7 @@ export async function runScheduler(
 }
 
 async function prepare(
-  { nextTurn, onDecision, settings }: Omit<SchedulerOptions, "identity">,
+  { nextTurn, onDecision, settings, fixedPods }: Omit<SchedulerOptions, "identity">,
   of: {
     readonly context: ControllerContext;
     readonly dependencies: ComponentDependencies;
@@ -119,7 +122,7 @@ async function prepare(
   });
   return {
     start: () => {
-      scheduler.start();
+      scheduler.start(fixedPods);
       const [nodes, pods] = [informers.nodes.list().length, informers.pods.list().length];
       context.logger.info("scheduler started", { nodes, pods });
     },

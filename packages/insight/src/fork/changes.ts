@@ -1,5 +1,6 @@
 /** Changes that can be applied to a fork, in the same way as a user would change the cluster. */
 import {
+  apiVersionOf,
   ifFound,
   isApiError,
   JOBS,
@@ -16,7 +17,8 @@ import type { Node, Service } from "@sagong/api/gen/core-v1";
 import { restoreJob } from "@sagong/client/objects";
 import { type Answer, problemAnswer } from "../why/answer.js";
 import type { ClusterFork } from "./cluster-fork.js";
-import type { Change } from "./predict-change.js";
+import { toForkVersion } from "./copy-resources.js";
+import type { Change, ChangeTarget } from "./predict-change.js";
 import { settle } from "./virtual-time.js";
 
 /** API groups whose controllers need a network or a storage driver. */
@@ -29,17 +31,25 @@ export interface NewNode {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export function changeOf(
+  targets: readonly ChangeTarget[],
+  apply: (fork: ClusterFork) => Promise<readonly Answer[]>,
+): Change {
+  return Object.assign(apply, { targets });
+}
+
 /** Applies several changes one after the other. */
 export function chainChanges(changes: readonly Change[]): Change {
-  return async (fork) => {
+  const targets = changes.flatMap((change) => change.targets);
+  return changeOf(targets, async (fork) => {
     const blocked: Answer[] = [];
     for (const change of changes) blocked.push(...(await change(fork)));
     return blocked;
-  };
+  });
 }
 
 export function addNode({ name, allocatable, labels }: NewNode): Change {
-  return async ({ client, clock }) => {
+  return changeOf([{ resource: NODES, key: { name } }], async ({ client, clock }) => {
     const resources = { pods: "110", "ephemeral-storage": "100Gi", ...allocatable };
     const time = new Date(clock.wallMs()).toISOString();
     await client.create(NODES, {
@@ -60,15 +70,15 @@ export function addNode({ name, allocatable, labels }: NewNode): Change {
     // A new node has a taint until it is ready.
     await client.patch(NODES, { name }, { spec: { taints: null } }, { type: "merge" });
     return [];
-  };
+  });
 }
 
 export function scale(resource: Resource, key: ObjectKey, replicas: number): Change {
-  return async (fork) => {
+  return changeOf([{ resource, key }], async (fork) => {
     if (isSimulated(fork, resource, key))
       await fork.client.patch(resource, key, { spec: { replicas } }, { type: "merge" });
     return [];
-  };
+  });
 }
 
 /**
@@ -76,9 +86,10 @@ export function scale(resource: Resource, key: ObjectKey, replicas: number): Cha
  * returned, with all defaults. The fork may still refuse it, for example if it does not fit a quota
  * together with earlier objects. This is reported, and the other changes continue.
  */
-export function put(resource: Resource, object: KubeObject): Change {
-  return async (fork) => {
-    const key = keyOf(object);
+export function put(served: Resource, object: KubeObject): Change {
+  const resource = toForkVersion(served);
+  const key = keyOf(object);
+  return changeOf([{ resource: served, key, object }], async (fork) => {
     if (!isSimulated(fork, resource, key)) return [];
     try {
       await write(fork, resource, object);
@@ -90,7 +101,7 @@ export function put(resource: Resource, object: KubeObject): Change {
       const about = `${resource.kind.toLowerCase()}/${key.name}`;
       return [problemAnswer(about, `would be refused: ${error.message}`)];
     }
-  };
+  });
 }
 
 async function write(
@@ -99,7 +110,7 @@ async function write(
   object: KubeObject,
 ): Promise<void> {
   const { resourceVersion: _version, managedFields: _fields, ...metadata } = object.metadata;
-  const wanted = { ...object, metadata };
+  const wanted = { ...object, apiVersion: apiVersionOf(resource), metadata };
   const known = await ifFound(client.get(resource, keyOf(object)));
   if (!known) {
     await client.create(resource, await withoutGeneratedValues(resource, wanted));
@@ -132,21 +143,22 @@ async function withoutGeneratedValues(resource: Resource, object: KubeObject): P
 }
 
 /** Deletes an object, and with it the objects that it owns. */
-export function remove(resource: Resource, key: ObjectKey): Change {
-  return async (fork) => {
+export function remove(served: Resource, key: ObjectKey): Change {
+  const resource = toForkVersion(served);
+  return changeOf([{ resource: served, key }], async (fork) => {
     if (isSimulated(fork, resource, key))
       await ifFound(fork.client.delete(resource, key, { propagationPolicy: "Background" }));
     return [];
-  };
+  });
 }
 
 /** Deletes an object, waits until it is gone, and creates it again. */
 export function recreate(resource: Resource, object: KubeObject): Change {
-  return async (fork) => {
+  return changeOf([{ resource, key: keyOf(object), object }], async (fork) => {
     await remove(resource, keyOf(object))(fork);
     await settle();
     return put(resource, object)(fork);
-  };
+  });
 }
 
 /** Whether the fork can store the object. Notes it if the object's controller does not run there. */
@@ -161,7 +173,7 @@ function isSimulated(fork: ClusterFork, resource: Resource, { name }: ObjectKey)
 
 /** Removes a node together with its pods. */
 export function removeNode(name: string): Change {
-  return async (fork) => {
+  return changeOf([{ resource: NODES, key: { name } }], async (fork) => {
     const { client } = fork;
     await client.delete(NODES, { name });
     for (const pod of fork.pods.list()) {
@@ -169,5 +181,5 @@ export function removeNode(name: string): Change {
       await client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
     }
     return [];
-  };
+  });
 }

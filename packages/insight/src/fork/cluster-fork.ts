@@ -33,6 +33,7 @@ import { createCopyAdmission, loadExpressionCode } from "./copy-admission.js";
 import { type CopiedObjects, isConfiguration, isSameResource } from "./copy-cluster.js";
 import { createCopyContext, createCopyControllers } from "./copy-controllers.js";
 import { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
+import type { ServerAdmission } from "./server-admission.js";
 import { SimulatedKubelet } from "./simulated-kubelet.js";
 import { SimulatedProvisioner } from "./simulated-provisioner.js";
 import { advanceClockUntil, advanceUntilSettled } from "./virtual-time.js";
@@ -45,6 +46,12 @@ export interface ForkOptions {
   readonly scheduler?: SchedulerSettings | undefined;
   /** Resources that could not be copied. The fork assumes that they allow every pod. */
   readonly unseen?: readonly string[];
+  /** Pods that are not in the fork, but take room on its nodes. */
+  readonly fixedPods?: readonly Pod[];
+  /** Default: no server is asked about new pods. */
+  readonly admission?: ServerAdmission;
+  /** Turns off the controllers that only Sagong has. */
+  readonly isForeign?: boolean;
   /** Time at which the objects were read. */
   readonly wallMs: number;
   /** Whether a pod has everything that it needs to start. Otherwise it stays unchanged. */
@@ -83,6 +90,7 @@ interface ForkParts {
   readonly publishesRootCa: boolean;
   readonly parts: readonly RunningComponent[];
   readonly prepare: ForkOptions["prepare"];
+  readonly admission: ForkOptions["admission"];
 }
 
 export class ClusterFork {
@@ -98,6 +106,7 @@ export class ClusterFork {
   readonly #closing = new AbortController();
   readonly #parts: readonly RunningComponent[];
   readonly #prepare: ForkOptions["prepare"];
+  readonly #admission: ForkOptions["admission"];
   readonly #counting: Promise<void>;
   readonly #openedMs: number;
   #changes = 0;
@@ -113,19 +122,21 @@ export class ClusterFork {
     this.publishesRootCa = of.publishesRootCa;
     this.#parts = of.parts;
     this.#prepare = of.prepare;
+    this.#admission = of.admission;
     this.#openedMs = of.clock.monotonicMs();
     this.#counting = this.#count();
   }
 
   static async open(options: ForkOptions): Promise<ClusterFork> {
     const { objects, wallMs, canStart, prepare, unseen = [] } = options;
+    const { fixedPods = [], admission, isForeign } = options;
     // Extenders are not called, because the pods do not really exist.
     const settings = options.scheduler && { ...options.scheduler, extenders: [] };
     const clock = new VirtualClock(wallMs);
     const cluster = await openMemoryCluster({
       clock,
       objects,
-      admission: createCopyAdmission(unseen),
+      admission: admission ?? createCopyAdmission(unseen),
     });
     const random: Random = seededRandom(1);
     const dependencies = { client: cluster.client, clock, random, logger: silentLogger };
@@ -141,22 +152,25 @@ export class ClusterFork {
     const unpredicted = new Set<string>();
     const note = (phrase: string): void => void unpredicted.add(phrase);
     const pods = context.informer(PODS);
-    const kubelet = new SimulatedKubelet(context, canStart);
+    const kubelet = new SimulatedKubelet(context, canStart, fixedPods);
     const controllers = [
       kubelet,
       new SimulatedProvisioner(context, note),
       new AssumedAddresses(context, note),
-      ...createCopyControllers({ complete, unseen, rootCa }, { context, events }),
+      ...createCopyControllers({ complete, unseen, isForeign, rootCa }, { context, events }),
     ];
     await advanceUntilSettled(clock, context.waitForSync());
     for (const controller of controllers) controller.start();
     const stop = new AbortController();
     const scheduler = unseen.includes(NODES.resource)
       ? runAssumedScheduler({ ...dependencies, pods })
-      : await advanceUntilSettled(clock, runScheduler({ settings }, dependencies, stop.signal));
+      : await advanceUntilSettled(
+          clock,
+          runScheduler({ settings, fixedPods }, dependencies, stop.signal),
+        );
     const parts = [scheduler, ...controllers, events, context, ...custom];
     const publishesRootCa = rootCa !== undefined;
-    const all = { clock, pods, kubelet, unpredicted, publishesRootCa, parts, prepare };
+    const all = { clock, pods, kubelet, unpredicted, publishesRootCa, parts, prepare, admission };
     return new ClusterFork(cluster, all);
   }
 
@@ -174,6 +188,7 @@ export class ClusterFork {
     for (;;) {
       const before = this.#changes;
       await this.#waitUntilIdle();
+      await this.#admitWaitingPods();
       const nowMs = this.clock.monotonicMs();
       if (this.#changes !== before) this.#changedMs = nowMs;
       const nextMs = this.clock.nextAtMs();
@@ -186,6 +201,7 @@ export class ClusterFork {
   }
 
   async close(): Promise<void> {
+    this.#admission?.close();
     await advanceUntilSettled(this.clock, this.#closeComponents());
   }
 
@@ -206,6 +222,14 @@ export class ClusterFork {
     for await (const { events } of storage.watch("/", version, this.#closing.signal)) {
       this.#changes += events.filter(({ key }) => !key.startsWith("/events/")).length;
     }
+  }
+
+  async #admitWaitingPods(): Promise<void> {
+    if (!(await this.#admission?.answer())) return;
+    do await this.#waitUntilIdle();
+    while (await this.#admission?.answer());
+    // A webhook may have added a secret to a pod.
+    await this.#prepare?.();
   }
 
   async #waitUntilIdle(): Promise<void> {

@@ -16,8 +16,23 @@ import type { MemoryCluster } from "./memory-cluster.js";
 
 /** Default plug-ins that never run in a fork, with the reasons. */
 export const LEFT_OUT_PLUGINS: Readonly<Record<string, string>> = {
-  MutatingAdmissionWebhook: "it calls servers about pods that do not exist",
-  ValidatingAdmissionWebhook: "it calls servers about pods that do not exist",
+  MutatingAdmissionWebhook: "the real server calls them in a dry run",
+  ValidatingAdmissionWebhook: "the real server calls them in a dry run",
+};
+
+/**
+ * Refusals that a change of this kind may end. The server's dry run does not know that
+ * change, so the copy decides.
+ */
+export const REFUSALS_BY_KIND: Readonly<Record<string, RegExp>> = {
+  limitrange: /usage per (?:Container|Pod|PersistentVolumeClaim)|must specify/,
+  namespace: /violates PodSecurity/,
+  priorityclass: /no PriorityClass with name/,
+  resourcequota: /(?:exceeded|failed) quota/,
+  runtimeclass: /RuntimeClass .* not found/,
+  serviceaccount: /serviceaccount .* not found/,
+  validatingadmissionpolicy: /ValidatingAdmissionPolicy/,
+  validatingadmissionpolicybinding: /ValidatingAdmissionPolicy/,
 };
 
 /** Plug-ins that refuse an object whose class is missing, keyed by the class resource. */
@@ -35,9 +50,10 @@ const LATE_CODE: readonly (readonly [Resource, () => Promise<unknown>])[] = [
   [RESOURCE_CLAIM_TEMPLATES, loadDeviceSelectors],
 ];
 
-export function createCopyAdmission(unseen: readonly string[]): AdmissionChain {
+export function createCopyAdmission(unseen: readonly string[], isForeign = false): AdmissionChain {
   const disabled = [
     ...Object.keys(LEFT_OUT_PLUGINS),
+    ...(isForeign ? ["StartOrder"] : []),
     ...unseen.flatMap((resource) => PLUGINS_OF_CLASSES[resource] ?? []),
   ];
   return createAdmission({ disabled }, { logger: silentLogger });

@@ -4,7 +4,7 @@ import { VirtualClock } from "@sagong/base";
 import { nodeOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
-import { copyCluster } from "./copy-cluster.js";
+import { COPIED, copyCluster } from "./copy-cluster.js";
 import { openMemoryCluster } from "./memory-cluster.js";
 
 it("copyCluster() copies the service IP range, so that existing services stay valid", async () => {
@@ -16,7 +16,8 @@ it("copyCluster() copies the service IP range, so that existing services stay va
     spec: { cidrs: ["127.97.128.0/17"] },
   });
   const session = {
-    calls: { withoutWarnings: () => cluster.client },
+    calls: { withoutWarnings: () => Object.assign(cluster.client, { json: async () => ({}) }) },
+    resources: { byKind: () => undefined, listableResources: () => COPIED },
     clock,
   } as unknown as InquirySession;
   const copy = await openMemoryCluster({ clock, objects: (await copyCluster(session)).objects });

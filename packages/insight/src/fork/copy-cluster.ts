@@ -25,6 +25,7 @@ import {
   LIMIT_RANGES,
   NAMESPACES,
   NODES,
+  type ObjectKey,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   POD_DISRUPTION_BUDGETS,
@@ -56,10 +57,16 @@ import {
 import type { SchedulerSettings } from "@sagong/scheduler/config";
 import { readReply } from "../inquiry/inquiry.js";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
+import { isForeignServer } from "../inquiry/is-foreign-server.js";
+import { withName } from "../why/object-index.js";
 import type { Question, Reply } from "../why/facts.js";
-import { WITHOUT_HELM_RECORDS } from "../why/helm-records.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
+import { copyResources, OTHER_NAMESPACES } from "./copy-resources.js";
 
-const POLICIES: readonly Resource[] = [VALIDATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY];
+export const POLICIES: readonly Resource[] = [
+  VALIDATING_ADMISSION_POLICY,
+  MUTATING_ADMISSION_POLICY,
+];
 
 export const COPIED: readonly Resource[] = [
   NODES,
@@ -90,7 +97,6 @@ export const COPIED: readonly Resource[] = [
   CRON_JOBS,
   HORIZONTAL_POD_AUTOSCALERS,
   CONFIG_MAPS,
-  SECRETS,
   ENDPOINTS,
   ENDPOINT_SLICES,
   INGRESSES,
@@ -99,12 +105,11 @@ export const COPIED: readonly Resource[] = [
   CSI_DRIVERS,
   CSI_NODES,
   VOLUME_ATTACHMENTS,
+  ...WEBHOOK_CONFIGURATIONS,
   ...POLICIES,
   VALIDATING_ADMISSION_POLICY_BINDING,
   MUTATING_ADMISSION_POLICY_BINDING,
 ];
-
-const OTHER_NAMESPACES = "objects of other namespaces";
 
 export interface CopiedObjects {
   readonly resource: Resource;
@@ -126,7 +131,19 @@ export interface ClusterCopy {
   readonly omitted?: readonly string[];
   /** Reads data that the copy omits, such as the listeners of a pod, from the real cluster. */
   readonly read: (question: Question) => Promise<Reply>;
+  /** Resources that the server has only in a version that a fork cannot use. */
+  readonly incompatible?: readonly string[];
+  /** All resources of the server. */
+  readonly served?: readonly Resource[];
+  /** Whether the server is not Sagong's, and so ignores Sagong's annotations. */
+  readonly isForeign?: boolean;
+  /** Copies resources that only some changes need. */
+  readonly copyMore?: (resources: readonly Resource[]) => Promise<CopiedResources>;
+  /** Resolves with the pod as the server would create it, or with the server's refusal. */
+  readonly dryRun?: (pod: Pod) => Promise<Pod | ApiError>;
 }
+
+export type CopiedResources = Pick<ClusterCopy, "objects" | "unseen" | "incompatible">;
 
 /**
  * Copies what the user may read. If a resource cannot be listed cluster-wide, it is read in
@@ -137,18 +154,12 @@ export async function copyCluster(
   namespaces: readonly string[] = [session.namespace],
 ): Promise<ClusterCopy> {
   const { clock, scheduler } = session;
-  const unseen = new Set<string>();
-  const copied = new Map<Resource, readonly KubeObject[]>();
-  const partial = new Set<Resource>();
-  // One resource after the other, because each list may be large.
-  for (const resource of COPIED) {
-    const listed = await listReadable(session, resource, [...new Set(namespaces)]);
-    if (listed.kind === "refused" && resource === PODS) throw listed.error;
-    if (listed.kind === "refused") unseen.add(resource.resource);
-    if (listed.kind === "some") unseen.add(OTHER_NAMESPACES);
-    if (listed.kind === "some") partial.add(resource);
-    copied.set(resource, listed.kind === "refused" ? [] : listed.items);
-  }
+  const calls = session.calls.withoutWarnings();
+  const copyMore = (resources: readonly Resource[]): Promise<CopiedResources> =>
+    copyResources({ ...session, calls }, resources, [...new Set(namespaces)]);
+  const listed = await copyMore(COPIED);
+  const unseen = new Set(listed.unseen);
+  const copied = new Map(listed.objects.map(({ resource, items }) => [resource, items]));
   if (unseen.has(NODES.resource)) copied.set(NODES, placeholderNodes(copied.get(PODS) ?? []));
   if (unseen.has(NAMESPACES.resource)) {
     const used = [...copied.values()].flat().flatMap(({ metadata }) => metadata.namespace ?? []);
@@ -159,18 +170,23 @@ export async function copyCluster(
     );
   }
   const omitted = removePoliciesWithoutParameters(copied, unseen);
-  if ([...partial].some(isConfiguration)) disableRestartsElsewhere(copied, namespaces);
+  if (listed.objects.some((one) => one.namespaces && isConfiguration(one.resource)))
+    disableRestartsElsewhere(copied, namespaces);
   return {
-    objects: [...copied].map(([resource, items]) => ({
-      resource,
-      items,
-      namespaces: partial.has(resource) ? namespaces : undefined,
-    })),
+    ...listed,
+    objects: listed.objects.map((one) => ({ ...one, items: copied.get(one.resource) ?? [] })),
     omitted,
     scheduler,
-    unseen: [...unseen],
     wallMs: clock.wallMs(),
+    served: session.resources.listableResources(),
+    isForeign: await isForeignServer(calls),
     read: (question) => readReply(session, question),
+    copyMore,
+    dryRun: (pod) =>
+      calls.create(PODS, pod, { dryRun: true }).catch((error: unknown) => {
+        if (isApiError(error)) return error;
+        throw error;
+      }),
   };
 }
 
@@ -184,9 +200,38 @@ export async function checkNode(
   if (!nodes.some(({ metadata }) => metadata.name === name)) await calls.get(NODES, { name });
 }
 
-export function copiedPods({ objects }: ClusterCopy): readonly Stored<Pod>[] {
-  const items = objects.find(({ resource }) => isSameResource(resource, PODS))?.items ?? [];
-  return items as readonly Stored<Pod>[]; // The list contains objects of this resource.
+export function copiedItems<T extends KubeObject>(
+  { objects }: Pick<ClusterCopy, "objects">,
+  wanted: Resource<T>,
+): readonly Stored<T>[] {
+  const items = objects.find(({ resource }) => isSameResource(resource, wanted))?.items ?? [];
+  return items as readonly Stored<T>[]; // The list contains objects of this resource.
+}
+
+export function copiedPods(copy: Pick<ClusterCopy, "objects">): readonly Stored<Pod>[] {
+  return copiedItems(copy, PODS);
+}
+
+export function findCopied<T extends KubeObject>(
+  copy: Pick<ClusterCopy, "objects">,
+  resource: Resource<T>,
+  { namespace, name }: ObjectKey,
+): Stored<T> | undefined {
+  return withName(copiedItems(copy, resource), name).find(
+    ({ metadata }) => metadata.namespace === namespace,
+  );
+}
+
+/** An object before the change. Undefined if it does not exist or may not be read. */
+export async function readObject<T extends KubeObject>(
+  copy: ClusterCopy,
+  resource: Resource<T>,
+  key: ObjectKey,
+): Promise<T | undefined> {
+  const copied = findCopied(copy, resource, key);
+  if (copied) return copied;
+  const reply = await copy.read({ kind: "object", resource, key });
+  return reply.kind === "objects" ? (reply.items[0] as T | undefined) : undefined; // The reply has this type.
 }
 
 export function isSameResource(a: Resource, b: Resource): boolean {
@@ -233,36 +278,6 @@ function disableRestartsElsewhere(
   };
   for (const resource of [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS])
     copied.set(resource, (copied.get(resource) ?? []).map(disable));
-}
-
-type ListResult =
-  | { readonly kind: "all" | "some"; readonly items: readonly KubeObject[] }
-  | { readonly kind: "refused"; readonly error: ApiError };
-
-async function listReadable(
-  { calls }: InquirySession,
-  resource: Resource,
-  namespaces: readonly string[],
-): Promise<ListResult> {
-  const fieldSelector = resource === SECRETS ? WITHOUT_HELM_RECORDS : undefined;
-  const list = async (namespace?: string): Promise<ListResult> => {
-    try {
-      return {
-        kind: "all",
-        items: (await calls.withoutWarnings().list(resource, { namespace, fieldSelector })).items,
-      };
-    } catch (error) {
-      // A server that does not have the resource has no such objects.
-      if (isApiError(error, "NotFound")) return { kind: "all", items: [] };
-      if (!isApiError(error, "Forbidden")) throw error;
-      return { kind: "refused", error };
-    }
-  };
-  const whole = await list();
-  if (whole.kind !== "refused" || !resource.namespaced) return whole;
-  const parts = await Promise.all(namespaces.map(list));
-  const items = parts.flatMap((part) => (part.kind === "refused" ? [] : part.items));
-  return parts.find(({ kind }) => kind === "refused") ?? { kind: "some", items };
 }
 
 /**

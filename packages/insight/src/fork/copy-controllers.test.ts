@@ -35,8 +35,9 @@ const ALL_SETTINGS: Required<Parameters<typeof immediateControllers>[0]> = {
 /** Resources that the components of a fork watch, although the copy lacks their objects. */
 const NOT_COPIED: Readonly<Record<string, string>> = {
   certificatesigningrequests: "no pod depends on them",
-  clusterroles: "the fork authorizes everything",
+  clusterroles: "only a change of rights needs them",
   leases: "no node is silent in a fork",
+  secrets: "only those that a change needs are read",
 };
 
 async function openParts() {

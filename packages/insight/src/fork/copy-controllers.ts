@@ -30,6 +30,8 @@ export const LEFT_OUT_CONTROLLERS: Readonly<Record<string, string>> = {
   "volume-snapshot-controller": "no snapshot gets ready without a storage driver",
 };
 
+const ONLY_IN_SAGONG = ["config-restart", "start-order"];
+
 /** Controllers that would take an unreadable object for a deleted one. */
 const NEEDED_RESOURCES: Readonly<Record<string, readonly Resource[]>> = {
   "config-restart": [CONFIG_MAPS, SECRETS],
@@ -53,6 +55,7 @@ export interface CopyControllerOptions {
   /** Resources whose objects were all copied. Owners of other kinds are assumed to exist. */
   readonly complete: readonly Resource[];
   readonly unseen: readonly string[];
+  readonly isForeign?: boolean | undefined;
   /** The cluster's CA certificate, if the copy contains it. */
   readonly rootCa: string | undefined;
 }
@@ -73,7 +76,7 @@ export function createCopyContext(dependencies: ComponentDependencies): Controll
 
 /** Returns the controllers that the fork starts. */
 export function createCopyControllers(
-  { complete, unseen, rootCa }: CopyControllerOptions,
+  { complete, unseen, isForeign, rootCa }: CopyControllerOptions,
   { context, events }: { readonly context: ControllerContext; readonly events: EventRecorder },
 ): readonly Controller[] {
   const settings = {
@@ -86,5 +89,7 @@ export function createCopyControllers(
   return [
     ...immediateControllers(settings, parts),
     ...deferredControllers(settings, parts, complete),
-  ].filter(({ name }) => !(name in LEFT_OUT_CONTROLLERS) && !lacksObjects(name));
+  ]
+    .filter(({ name }) => !(name in LEFT_OUT_CONTROLLERS) && !lacksObjects(name))
+    .filter(({ name }) => !(isForeign && ONLY_IN_SAGONG.includes(name)));
 }

@@ -6,6 +6,7 @@ import { quoteIfNeeded } from "@sagong/base";
 import { controllerOf } from "@sagong/client/controller";
 import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
 import { mergeSimilarAnswers } from "../why/similar-answers.js";
+import { changeOf } from "./changes.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import type { Change } from "./predict-change.js";
 import { advanceUntilSettled } from "./virtual-time.js";
@@ -17,7 +18,7 @@ const MIRROR_POD = "kubernetes.io/config.mirror";
  * kubectl needs a flag are reported, and then evicted as with that flag.
  */
 export function drain(name: string): Change {
-  return async (fork) => {
+  return changeOf([{ resource: NODES, key: { name } }], async (fork) => {
     const { client, clock } = fork;
     await client.patch(NODES, { name }, { spec: { unschedulable: true } }, { type: "merge" });
     const unconfirmed = explainRefusals(name, podsToEvict(fork, name));
@@ -31,7 +32,7 @@ export function drain(name: string): Change {
       before = refused.length;
       await fork.runUntilStable();
     }
-  };
+  });
 }
 
 function podsToEvict({ pods }: ClusterFork, name: string): readonly Stored<Pod>[] {

@@ -4,7 +4,7 @@
  * FJ1 The original cluster is only read while the fork's clock stands still. The requirements of starting
  *     pods are therefore already known, and slow responses do not change the result.
  */
-import type { KubeObject, Resource, Stored } from "@sagong/api";
+import { type KubeObject, NODES, PODS, type Resource, SECRETS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { groupBy } from "@sagong/base";
 import { inspectCertificate } from "../inquiry/inspect-certificate.js";
@@ -18,20 +18,24 @@ import { mergeSimilarAnswers } from "../why/similar-answers.js";
 import { explainCreationFailure } from "../why/workloads/owned-pods.js";
 import { AssumedListeners } from "./assumed-listeners.js";
 import type { ClusterFork } from "./cluster-fork.js";
-import { type ClusterCopy, copiedPods } from "./copy-cluster.js";
+import { copiedPods, findCopied } from "./copy-cluster.js";
 import { readFork } from "./fork-reader.js";
+import type { NarrowCopy } from "./narrow-copy.js";
 import type { Workload } from "./outcome/workload.js";
 import { ownerOf } from "./outcome/workload-outcome.js";
 import { currentAndFuturePods } from "./workloads.js";
 
 export class ForkExplainer {
-  readonly #copy: ClusterCopy;
+  /** Resources to which the server denied access. */
+  readonly unseen: Set<string>;
+  readonly #copy: NarrowCopy;
   readonly #fork: ClusterFork;
   readonly #listeners: AssumedListeners;
   /** Replies of the original cluster. Each question is only asked once. */
   readonly #live = new Map<string, Reply>();
 
-  constructor(copy: ClusterCopy, fork: ClusterFork) {
+  constructor(copy: NarrowCopy, fork: ClusterFork) {
+    this.unseen = new Set(copy.unseen);
     this.#copy = copy;
     this.#fork = fork;
     this.#listeners = new AssumedListeners(copiedPods(copy), this.#readOriginal);
@@ -42,7 +46,8 @@ export class ForkExplainer {
    * fork's clock stands still.
    */
   async prepare(): Promise<void> {
-    const pods = await currentAndFuturePods(this.#fork.client);
+    const all = await currentAndFuturePods(this.#fork.client);
+    const pods = all.filter((pod) => this.#copy.isAffected(PODS, pod));
     await this.#gather((facts) => pods.map((pod) => explainMissingReferences(facts, pod)));
   }
 
@@ -83,9 +88,11 @@ export class ForkExplainer {
     return mergeSimilarAnswers(answers);
   }
 
-  /** Explains all top-level objects of the fork, healthy or not. */
+  /** Explains the affected top-level objects, healthy or not. */
   async explainAll(): Promise<readonly Answer[]> {
-    const answers = await this.#gather((facts) => explainAll(facts, undefined));
+    const answers = await this.#gather((facts) =>
+      explainAll(facts, undefined, this.#copy.isAffected),
+    );
     return answers.map((one) =>
       this.#listeners.restsOnGuess(one) ? { ...one, isGuess: true } : one,
     );
@@ -105,14 +112,26 @@ export class ForkExplainer {
         profiles: this.#copy.scheduler?.profiles,
         inspectCertificate,
         isPrediction: true,
+        isForeign: this.#copy.isForeign ?? false,
       },
     });
   }
 
+  /** Whether a foreign server or its kubelet cannot answer. */
+  #isOnlyInSagong(question: Question): boolean {
+    if (!this.#copy.isForeign) return false;
+    if (question.kind !== "listeners") return question.kind === "changes";
+    const node = findCopied(this.#copy, NODES, { name: question.of.node });
+    return !node?.status?.nodeInfo?.kubeletVersion.includes("sagong");
+  }
+
   readonly #readOriginal = async (question: Question): Promise<Reply> => {
+    if (this.#isOnlyInSagong(question)) return { kind: "refused", why: "only Sagong reports this" };
     const key = questionKey(question);
     const reply = this.#live.get(key) ?? (await this.#copy.read(question));
     this.#live.set(key, reply);
+    if (reply.kind === "refused" && question.kind === "object" && question.resource === SECRETS)
+      this.unseen.add(SECRETS.resource);
     return reply;
   };
 }

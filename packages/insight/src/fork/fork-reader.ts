@@ -4,26 +4,37 @@
  */
 import {
   CONFIG_MAPS,
+  ENDPOINT_SLICES,
   EVENTS,
   HORIZONTAL_POD_AUTOSCALERS,
   ifFound,
-  keyOf,
   keyText,
   type KubeObject,
+  NODES,
+  PODS,
   type Resource,
   ROOT_CA_NAME,
 } from "@sagong/api";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { objectEvents } from "@sagong/client/objects";
 import { type PastChange, PLANNED, type Question, type Reply } from "../why/facts.js";
+import { inNamespace } from "../why/object-index.js";
 import type { AssumedListeners } from "./assumed-listeners.js";
 import type { ClusterFork } from "./cluster-fork.js";
-import { type ClusterCopy, isConfiguration, isSameResource } from "./copy-cluster.js";
+import {
+  type ClusterCopy,
+  copiedItems,
+  findCopied,
+  isConfiguration,
+  isSameResource,
+} from "./copy-cluster.js";
+import type { NarrowCopy } from "./narrow-copy.js";
 
 export interface ForkSources {
-  readonly copy: ClusterCopy;
+  readonly copy: NarrowCopy;
   readonly fork: ClusterFork;
   readonly listeners: AssumedListeners;
   readonly readOriginal: (question: Question) => Promise<Reply>;
@@ -47,6 +58,8 @@ export async function readFork(sources: ForkSources, question: Question): Promis
     case "listeners": {
       const { namespace, pod: name } = question.of;
       const pod = fork.pods.get(keyText({ namespace, name }));
+      if (findCopied(sources.copy.aside, PODS, { namespace, name }))
+        return sources.readOriginal(question);
       return { kind: "listeners", listeners: pod && (await listeners.listenersOf(pod)) };
     }
     case "room":
@@ -67,9 +80,7 @@ async function readConfigurationChanges(
   if (!isConfiguration(resource)) return [];
   const reply = await readOriginal(question);
   const earlier = reply.kind === "changes" ? reply.changes : [];
-  const before: ConfigMap | undefined = copy.objects
-    .find((one) => isSameResource(one.resource, resource))
-    ?.items.find((one) => keyText(keyOf(one)) === keyText(key));
+  const before: ConfigMap | undefined = findCopied(copy, resource, key);
   const after: ConfigMap | undefined = await ifFound(fork.client.get(resource, key));
   if (!before || !after) return earlier;
   const fields = Object.keys({ ...before.data, ...after.data })
@@ -87,17 +98,26 @@ async function readObjects(sources: ForkSources, question: ObjectQuestion): Prom
     if (!isCopied && isConfiguration(resource)) return NOT_COPIED;
     if (!isCopied)
       return copy.unseen.includes(resource.resource) ? NOT_COPIED : readOriginal(question);
-    const { items } = await fork.client.list(resource, { namespace: question.namespace });
+    const { namespace } = question;
+    const { items } = await fork.client.list(resource, { namespace });
+    const aside = copiedItems(copy.aside, resource);
+    const others = namespace === undefined ? aside : inNamespace(aside, namespace);
+    // A pod on an unknown node gets no endpoint, so an empty slice proves nothing.
+    if (isSameResource(resource, ENDPOINT_SLICES) && copy.unseen.includes(NODES.resource))
+      return replyWith(resource, [...items, ...others].filter(hasEndpoints));
     const isWithoutCa = isSameResource(resource, CONFIG_MAPS) && !fork.publishesRootCa;
-    return isWithoutCa ? NOT_COPIED : replyWith(resource, items);
+    return isWithoutCa ? NOT_COPIED : replyWith(resource, [...items, ...others]);
   }
   if (isSameResource(resource, CONFIG_MAPS) && question.key.name === ROOT_CA_NAME)
     return { kind: "objects", items: [ROOT_CA] };
   if (!isCopied && !isConfiguration(resource))
     return copy.unseen.includes(resource.resource) ? NOT_COPIED : readOriginal(question);
-  const found = await ifFound(fork.client.get(resource, question.key));
-  // A user who may not list secrets may still read single ones.
-  return found || isCopied ? replyWith(resource, found ? [found] : []) : readOriginal(question);
+  const found =
+    findCopied(copy.aside, resource, question.key) ??
+    (await ifFound(fork.client.get(resource, question.key)));
+  if (found) return replyWith(resource, [found]);
+  const isAbsent = isCopied || findCopied(copy, resource, question.key);
+  return isAbsent ? replyWith(resource, []) : readOriginal(question);
 }
 
 const NOT_COPIED: Reply = { kind: "refused", why: "it could not be copied" };
@@ -113,6 +133,10 @@ function isInCopy({ objects, unseen }: ClusterCopy, question: ObjectQuestion): b
   return namespace === undefined
     ? !isConfiguration(resource)
     : copied.namespaces.includes(namespace);
+}
+
+function hasEndpoints({ endpoints }: Partial<EndpointSlice>): boolean {
+  return Boolean(endpoints?.length);
 }
 
 function replyWith(resource: Resource, items: readonly KubeObject[]): Reply {

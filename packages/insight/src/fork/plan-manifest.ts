@@ -11,6 +11,7 @@ import {
   type ObjectSession,
 } from "@sagong/client/objects";
 import { put, recreate } from "./changes.js";
+import { REFUSALS_BY_KIND } from "./copy-admission.js";
 import type { Change } from "./predict-change.js";
 
 export interface PlannedObject {
@@ -32,19 +33,6 @@ export interface PlanContext {
   /** The manifests before this one. */
   readonly earlier?: readonly PlannedObject[];
 }
-
-/**
- * Refusals that an earlier manifest of this kind may end. The server's dry run does not know that
- * manifest, so the copy decides.
- */
-const REFUSALS_BY_KIND: Readonly<Record<string, RegExp>> = {
-  limitrange: /usage per (?:Container|Pod|PersistentVolumeClaim)|must specify/,
-  namespace: /violates PodSecurity/,
-  priorityclass: /no PriorityClass with name/,
-  resourcequota: /(?:exceeded|failed) quota/,
-  runtimeclass: /RuntimeClass .* not found/,
-  serviceaccount: /serviceaccount .* not found/,
-};
 
 export async function planManifest(
   session: ObjectSession & { readonly signal: AbortSignal },

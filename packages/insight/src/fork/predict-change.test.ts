@@ -58,6 +58,12 @@ describe("predictChange()", () => {
     expect((await outcomeOf(cluster, change, put(DEPLOYMENTS, web("none:2")))).breaks).toEqual([]);
   });
 
+  it("does not break a service by a rollout if the nodes may not be read", async () => {
+    const cluster = await clusterWith([DEPLOYMENTS, deployment(1)], [SERVICES, service("web")]);
+    const change = put(DEPLOYMENTS, deployment(1, { image: "none:2" }));
+    expect((await outcomeOf({ ...cluster, unseen: ["nodes"] }, change)).breaks).toEqual([]);
+  });
+
   it("reports the deletion of a workload that has never had a pod", async () => {
     const refused = deployment(2, { spec: { serviceAccountName: "missing" } });
     const cluster = await clusterWith([DEPLOYMENTS, refused]);

@@ -4,11 +4,15 @@
  */
 import {
   JOBS,
+  keyOf,
+  type KubeObject,
   NODES,
+  type ObjectKey,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   POD_DISRUPTION_BUDGETS,
   PODS,
+  type Resource,
   type Stored,
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -20,6 +24,9 @@ import { ClusterFork } from "./cluster-fork.js";
 import { type ClusterCopy, copiedPods } from "./copy-cluster.js";
 import { FailingContainers } from "./failing-containers.js";
 import { ForkExplainer } from "./fork-explainer.js";
+import { explainLostData } from "./lost-data.js";
+import { changesRights, explainLostRights, readRights } from "./lost-rights.js";
+import { type NarrowCopy, narrowCopy } from "./narrow-copy.js";
 import { type NodeOutcome, nodeOutcomes } from "./outcome/node-outcome.js";
 import { PodChanges } from "./outcome/pod-changes.js";
 import {
@@ -35,6 +42,7 @@ import {
   type WorkloadsBeforeAndAfter,
   workloadOutcomes,
 } from "./outcome/workload-outcome.js";
+import { ServerAdmission } from "./server-admission.js";
 import { findUnpredicted } from "./unpredicted.js";
 import { workloadsOf } from "./workloads.js";
 
@@ -60,12 +68,24 @@ export interface Outcome extends ProblemChanges {
   readonly unpredicted?: readonly string[];
 }
 
-/** Applies a change. Resolves with the obstacles. */
-export type Change = (fork: ClusterFork) => Promise<readonly Answer[]>;
+export interface Change {
+  /** Applies the change. Resolves with the obstacles. */
+  (fork: ClusterFork): Promise<readonly Answer[]>;
+  readonly targets: readonly ChangeTarget[];
+}
+
+/** An object that a change writes or deletes. */
+export interface ChangeTarget {
+  readonly resource: Resource;
+  readonly key: ObjectKey;
+  /** The new object, if the change writes all of it. */
+  readonly object?: KubeObject;
+}
 
 /** A fork, with the knowledge about its original that decides which pods start. */
 interface Simulation {
-  readonly copy: ClusterCopy;
+  readonly copy: NarrowCopy;
+  readonly admission: ServerAdmission;
   readonly fork: ClusterFork;
   readonly explainer: ForkExplainer;
   readonly failures: FailingContainers;
@@ -73,34 +93,15 @@ interface Simulation {
   readonly failing: ReadonlySet<string>;
 }
 
-export async function predictChange(copy: ClusterCopy, change: Change): Promise<Outcome> {
-  const pods = copiedPods(copy);
-  const failures = new FailingContainers(pods);
-  const failing = new Set<string>();
-  // The fork calls these functions only while it runs.
-  const fork: ClusterFork = await ClusterFork.open({
-    ...copy,
-    prepare: () => explainer.prepare(),
-    canStart: async (pod) =>
-      !failing.has(templateOf(pod)) &&
-      !failures.explainFailure(pod) &&
-      (await explainer.explainMissingObjects(pod)).length === 0,
-  });
-  const explainer = new ForkExplainer(copy, fork);
-  try {
-    await explainer.prepare();
-    const others: Stored<Pod>[] = [];
-    for (const pod of pods.filter((one) => one.spec?.nodeName && !hasEnded(one))) {
-      const isBlocked = !isReady(pod) && (await explainer.explainMissingObjects(pod)).length > 0;
-      if (isBlocked) fork.kubelet.markBlocked(pod);
-      else others.push(pod);
-    }
-    for (const template of failingTemplates(others)) failing.add(template);
-    await fork.runUntilStable();
-    return await applyAndCompare({ copy, fork, explainer, failures, failing }, change);
-  } finally {
-    await fork.close();
-  }
+export async function predictChange(whole: ClusterCopy, change: Change): Promise<Outcome> {
+  const copy = await narrowCopy(whole, change.targets);
+  const { outcome, preemptor } = await simulate(copy, change);
+  // Pods that were set aside cannot be preempted, so a second run includes all possible victims.
+  const victims = copiedPods(copy.aside)
+    .filter(({ spec }) => (spec?.priority ?? 0) < preemptor)
+    .map((pod) => ({ resource: PODS, key: keyOf(pod) }));
+  if (victims.length === 0) return outcome;
+  return (await simulate(await narrowCopy(whole, [...change.targets, ...victims]), change)).outcome;
 }
 
 /** Whether all pods of every changed workload are ready in the end, and there are no obstacles. */
@@ -112,12 +113,59 @@ export function isComplete({ blocked, waiting, workloads, isAtRest }: Outcome): 
   );
 }
 
+/** `preemptor`: the highest priority of a pod that has preempted others. */
+async function simulate(
+  copy: NarrowCopy,
+  change: Change,
+): Promise<{ readonly outcome: Outcome; readonly preemptor: number }> {
+  const pods = copiedPods(copy);
+  const fixedPods = copiedPods(copy.aside).filter((pod) => !hasEnded(pod));
+  const failures = new FailingContainers([...pods, ...fixedPods]);
+  const admission = new ServerAdmission(copy);
+  const failing = new Set<string>();
+  // The fork calls these functions only while it runs.
+  const fork: ClusterFork = await ClusterFork.open({
+    ...copy,
+    fixedPods,
+    admission,
+    prepare: () => explainer.prepare(),
+    canStart: async (pod) =>
+      !failing.has(templateOf(pod)) &&
+      !failures.explainFailure(pod) &&
+      (await explainer.explainMissingObjects(pod)).length === 0,
+  });
+  const explainer = new ForkExplainer(copy, fork);
+  let preemptor = -Infinity;
+  fork.pods.onChange((pod) => {
+    if (pod?.status?.nominatedNodeName) preemptor = Math.max(preemptor, pod.spec?.priority ?? 0);
+  });
+  try {
+    await explainer.prepare();
+    const others: Stored<Pod>[] = [];
+    for (const pod of pods.filter((one) => one.spec?.nodeName && !hasEnded(one))) {
+      const isBlocked = !isReady(pod) && (await explainer.explainMissingObjects(pod)).length > 0;
+      if (isBlocked) fork.kubelet.markBlocked(pod);
+      else others.push(pod);
+    }
+    for (const template of failingTemplates(others)) failing.add(template);
+    await fork.runUntilStable();
+    const simulation = { copy, admission, fork, explainer, failures, failing };
+    const outcome = await applyAndCompare(simulation, change);
+    return { outcome, preemptor };
+  } finally {
+    await fork.close();
+  }
+}
+
 async function applyAndCompare(simulation: Simulation, change: Change): Promise<Outcome> {
-  const { copy, fork, explainer } = simulation;
+  const { copy, admission, fork, explainer } = simulation;
+  const { targets } = change;
+  const rights = changesRights(targets) && (await readRights(fork.client));
   const before = await readState(simulation);
   const log = new PodChanges(fork.pods.list());
   fork.pods.onChange(log.add);
   const startMs = fork.clock.monotonicMs();
+  admission.beginChange(targets);
   const blocked = await change(fork);
   const { isAtRest, changedMs } = await fork.runUntilStable();
   const after = await readState(simulation);
@@ -138,18 +186,23 @@ async function applyAndCompare(simulation: Simulation, change: Change): Promise<
       POD_DISRUPTION_BUDGETS,
       after.strictBudgets.filter(({ metadata }) => !wasStrict.has(metadata.uid)),
     ),
-    breaks: breaks.map((one) => withKnownCauses(one, known)),
+    breaks: [
+      ...breaks.map((one) => withKnownCauses(one, known)),
+      ...(rights ? await explainLostRights(copy, fork.client, rights) : []),
+      ...(await explainLostData(copy, targets, fork.unpredicted)),
+    ],
     repairs,
     nodes: copy.unseen.includes(NODES.resource)
       ? []
       : nodeOutcomes(
           { nodes: before.nodes, pods: log.before.values() },
           { nodes: after.nodes, pods: log.after.values() },
+          copiedPods(copy.aside),
         ),
     tookMs: Math.max(0, changedMs - startMs),
     isAtRest,
-    unseen: copy.unseen,
-    unpredicted: await findUnpredicted({ copy, fork, log, workloads }),
+    unseen: [...explainer.unseen],
+    unpredicted: await findUnpredicted({ ...simulation, targets, log, workloads }),
   };
 }
 

@@ -23,6 +23,7 @@ export class SimulatedKubelet implements Controller {
   readonly name: string = "simulated-kubelet";
   readonly #context: ControllerContext;
   readonly #canStart: (pod: Stored<Pod>) => Promise<boolean>;
+  readonly #fixedPods: readonly Pod[];
   readonly #tasks: TaskGroup;
   readonly #pods;
   readonly #nodes;
@@ -40,7 +41,12 @@ export class SimulatedKubelet implements Controller {
   #addresses = 0;
   #isOnLoopback = false;
 
-  constructor(context: ControllerContext, canStart: (pod: Stored<Pod>) => Promise<boolean>) {
+  constructor(
+    context: ControllerContext,
+    canStart: (pod: Stored<Pod>) => Promise<boolean>,
+    fixedPods: readonly Pod[],
+  ) {
+    this.#fixedPods = fixedPods;
     this.#context = context;
     this.#canStart = canStart;
     this.#pods = context.informer(PODS);
@@ -53,9 +59,9 @@ export class SimulatedKubelet implements Controller {
 
   /** Starts the simulation. Pods that already have a node stay unchanged. */
   start(): void {
-    const example = this.#pods
-      .list()
-      .find(({ spec, status }) => status?.podIP && !spec?.hostNetwork);
+    const example = [...this.#pods.list(), ...this.#fixedPods].find(
+      ({ spec, status }) => status?.podIP && !spec?.hostNetwork,
+    );
     const address =
       example?.status?.podIP ?? this.#nodes.list()[0]?.status?.addresses?.[0]?.address;
     this.#isOnLoopback = address?.startsWith("127.") ?? false;

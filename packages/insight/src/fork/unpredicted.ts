@@ -1,19 +1,23 @@
 /** Names what a fork cannot know about one change. */
-import { HORIZONTAL_POD_AUTOSCALERS } from "@sagong/api";
+import { CONFIG_MAPS, HORIZONTAL_POD_AUTOSCALERS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import {
-  WEBHOOK_CONFIGURATIONS,
-  type WebhookConfiguration,
-} from "../references/webhook-resources.js";
+import { addToGroup } from "@sagong/base";
 import { formatList } from "../why/answer.js";
+import { managerOf, managerText } from "../why/owners/manager-of.js";
+import { AUTOSCALER_STATUS, findNodeAutoscaler } from "../why/owners/node-autoscaler.js";
 import type { ClusterFork } from "./cluster-fork.js";
-import type { ClusterCopy } from "./copy-cluster.js";
+import { copiedPods, readObject } from "./copy-cluster.js";
+import type { NarrowCopy } from "./narrow-copy.js";
 import type { PodChanges } from "./outcome/pod-changes.js";
 import type { WorkloadOutcome } from "./outcome/workload-outcome.js";
+import type { ChangeTarget } from "./predict-change.js";
+import type { ServerAdmission } from "./server-admission.js";
 
 export interface ChangedFork {
-  readonly copy: ClusterCopy;
+  readonly copy: NarrowCopy;
+  readonly admission: ServerAdmission;
+  readonly targets: readonly ChangeTarget[];
   readonly fork: ClusterFork;
   readonly log: PodChanges;
   readonly workloads: readonly WorkloadOutcome[];
@@ -23,15 +27,20 @@ export interface ChangedFork {
 export async function findUnpredicted(changed: ChangedFork): Promise<readonly string[]> {
   const { copy, fork, log } = changed;
   const created = [...log.after].flatMap(([uid, pod]) => (log.before.has(uid) ? [] : pod));
-  const running = new Set([...log.before.values()].filter(isReady).flatMap(imagesOf));
+  const running = new Set(
+    [...log.before.values(), ...copiedPods(copy.aside)].filter(isReady).flatMap(imagesOf),
+  );
   const images = [...new Set(created.flatMap(imagesOf))].filter((one) => !running.has(one));
-  const checks = created.length > 0 ? [...(await podWebhooks(copy)), ...(copy.omitted ?? [])] : [];
+  const checks = created.length > 0 ? [...changed.admission.unknown] : [];
   return [
     ...(images.length > 0 ? [`whether new images start: ${formatList(images)}`] : []),
     ...checks.map((name) => `what ${name} does with new pods`),
     ...(await autoscalersOf(changed)).map(
       (name) => `how horizontalpodautoscaler/${name} reacts to load`,
     ),
+    ...(await findNewNodes(copy, created)),
+    ...(await findReverts(changed)),
+    ...(copy.incompatible ?? []).map((name) => `the effects of the ${name}`),
     ...fork.unpredicted,
   ];
 }
@@ -42,21 +51,26 @@ function imagesOf({ spec }: Pod): readonly string[] {
   );
 }
 
-async function podWebhooks({ read }: ClusterCopy): Promise<readonly string[]> {
-  const replies = await Promise.all(
-    WEBHOOK_CONFIGURATIONS.map((resource) => read({ kind: "list", resource })),
+async function findNewNodes(copy: NarrowCopy, created: readonly Pod[]): Promise<readonly string[]> {
+  if (created.every(({ spec }) => spec?.nodeName || spec?.schedulingGates?.length)) return [];
+  const status = await readObject(copy, CONFIG_MAPS, AUTOSCALER_STATUS);
+  const autoscaler = findNodeAutoscaler({ resources: copy.served ?? [], status });
+  return autoscaler ? [`whether ${autoscaler} adds a node for the pods that find none`] : [];
+}
+
+async function findReverts({ copy, targets }: ChangedFork): Promise<readonly string[]> {
+  const owned = new Map<string, string[]>();
+  for (const { resource, key } of targets) {
+    const object = await readObject(copy, resource, key);
+    const manager = object && managerOf(object);
+    // Helm changes nothing by itself.
+    if (manager && manager.tool !== "Helm")
+      addToGroup(owned, managerText(manager), `${resource.kind.toLowerCase()}/${key.name}`);
+  }
+  return [...owned].map(
+    ([manager, names]) =>
+      `whether ${manager}, which manages ${formatList(names)}, reverts the change`,
   );
-  const configurations = replies.flatMap((reply) => (reply.kind === "objects" ? reply.items : []));
-  return (configurations as readonly WebhookConfiguration[]) // The replies contain these kinds.
-    .flatMap(({ webhooks = [] }) => [...webhooks])
-    .filter(({ rules = [] }) =>
-      rules.some(
-        ({ resources = [], operations = [] }) =>
-          resources.some((one) => ["pods", "*", "*/*"].includes(one)) &&
-          operations.some((one) => ["CREATE", "*"].includes(one)),
-      ),
-    )
-    .map(({ name }) => `the webhook ${name}`);
 }
 
 async function autoscalersOf({ fork, workloads }: ChangedFork): Promise<readonly string[]> {

@@ -14,7 +14,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import type { Workload, WorkloadObject } from "./outcome/workload.js";
 
-const WORKLOADS: readonly Resource[] = [
+export const WORKLOADS: readonly Resource[] = [
   DEPLOYMENTS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,

@@ -86,11 +86,15 @@ const OWNERS: ReadonlySet<string> = new Set(
  * Returns one answer for each top-level object, healthy or not. Without a namespace, the objects of
  * all namespaces and those of the cluster itself are explained.
  */
-export function explainAll(facts: Facts, namespace: string | undefined): readonly Answer[] {
+export function explainAll(
+  facts: Facts,
+  namespace: string | undefined,
+  isWanted: (resource: Resource, object: Stored) => boolean = () => true,
+): readonly Answer[] {
   const explainEach = (resource: Resource): readonly Answer[] => {
     if (!facts.isServed(resource) || (namespace !== undefined && !resource.namespaced)) return [];
     return (facts.list(resource, namespace) ?? [])
-      .filter((object) => !isExplainedByOwner(resource, object))
+      .filter((object) => !isExplainedByOwner(resource, object) && isWanted(resource, object))
       .flatMap((object) => explainOrSkip(facts, resource, object) ?? []);
   };
   return facts.survey(namespace, () => [

@@ -9,7 +9,7 @@ import { problemsText } from "./problems-text.js";
 
 /** Events that a simulation cannot predict. */
 const UNFORESEEN =
-  "whether images can be pulled; whether programs start, get ready in time and keep running; the effects of autoscalers, cron jobs, webhooks and operators";
+  "whether images can be pulled; whether programs start, get ready in time and keep running; the effects of autoscalers, cron jobs and operators";
 
 export function outcomeText(outcome: Outcome, style: Style = PLAIN): string {
   const { workloads, blocked, waiting, budgets, nodes, tookMs, isAtRest, unseen } = outcome;

@@ -18,9 +18,15 @@ export interface ClusterState {
   readonly pods: Iterable<Pod>;
 }
 
-export function nodeOutcomes(before: ClusterState, after: ClusterState): readonly NodeOutcome[] {
+/** `fixed`: further pods, which are the same in both states. */
+export function nodeOutcomes(
+  before: ClusterState,
+  after: ClusterState,
+  fixed: readonly Pod[],
+): readonly NodeOutcome[] {
   const [was, is] = [byName(before.nodes), byName(after.nodes)];
-  const [asked, asks] = [requestsOf(before.pods), requestsOf(after.pods)];
+  const base = requestsOf(fixed, new Map());
+  const [asked, asks] = [requestsOf(before.pods, base), requestsOf(after.pods, base)];
   return [...new Map([...was, ...is])].map(([name, node]) => ({
     node: name,
     ...(was.has(name) ? (is.has(name) ? {} : { change: "removed" }) : { change: "added" }),
@@ -34,8 +40,11 @@ function byName(nodes: readonly Stored<Node>[]): ReadonlyMap<string, Node> {
   return new Map(nodes.map((node) => [node.metadata.name, node]));
 }
 
-function requestsOf(pods: Iterable<Pod>): ReadonlyMap<string, Amounts> {
-  const sums = new Map<string, Amounts>();
+function requestsOf(
+  pods: Iterable<Pod>,
+  base: ReadonlyMap<string, Amounts>,
+): ReadonlyMap<string, Amounts> {
+  const sums = new Map(base);
   for (const pod of pods) {
     const { nodeName } = pod.spec ?? {};
     if (!nodeName || hasEnded(pod)) continue;

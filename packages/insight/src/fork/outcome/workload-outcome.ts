@@ -163,7 +163,7 @@ function toPlacedPods(
  * Returns a function that names a pod's workload. If a Deployment owns the pod's ReplicaSet, the
  * function names the Deployment.
  */
-function ownerNameResolver(workloads: readonly Workload[]): (pod: Stored<Pod>) => string {
+export function ownerNameResolver(workloads: readonly Workload[]): (pod: Stored<Pod>) => string {
   const sets = new Map(workloads.map(({ object }) => [object.metadata.uid, object]));
   return (pod) => {
     const owner = controllerOf(pod);

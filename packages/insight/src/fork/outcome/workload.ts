@@ -11,7 +11,9 @@ export interface WorkloadObject extends KubeObject {
   readonly spec?: { readonly replicas?: number; readonly template?: PodTemplateSpec };
   readonly status?: {
     readonly desiredNumberScheduled?: number;
+    readonly currentNumberScheduled?: number;
     readonly replicas?: number;
+    readonly failed?: number;
     readonly active?: number;
     readonly succeeded?: number;
   };
