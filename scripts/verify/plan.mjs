@@ -1,6 +1,7 @@
 // @ts-check
 /** `npm run verify -- plan`: compares the predictions of `plan` and `what-if` with real clusters. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
@@ -18,6 +19,8 @@ const HELP = `npm run verify -- plan [flags] [-- flags of sagong start]
   --changes N      number of changes (default 300)
   --seed N         seed of the first cluster (default: random)
   --clusters N     clusters that run side by side; each has the next seed (default 3)
+  --original       use kube-apiserver with its own controller manager and scheduler (needs root).
+                   With an even seed, users of one namespace predict what they may change
   --patience N     seconds for which a difference must last (default 200)
   --without NAME   plant a fault: the copy lacks this controller, such as StatefulSetController
   --port-offset N  number to add to every port of the first cluster (default 0)
@@ -28,6 +31,7 @@ Exit code: 0 no difference; 1 differences; 2 a wrong command line.
 
 Examples:
   npm run verify -- plan --changes 50 --seed 7
+  npm run verify -- plan --original
   npm run verify -- plan --changes 3 --patience 10 --without StatefulSetController`;
 
 /** Edits between the creation and the deletion of a shop. */
@@ -41,6 +45,7 @@ const { flags, words: clusterFlags } = readCommandLine(
     seed: { type: "whole", default: 1 + Math.floor(Math.random() * 1e9), min: 0 },
     clusters: { type: "whole", default: 3 },
     patience: { type: "number", default: 200 },
+    original: { type: "boolean" },
     without: { type: "string" },
     "port-offset": { type: "whole", default: 0, min: 0 },
     "no-build": { type: "boolean" },
@@ -49,22 +54,43 @@ const { flags, words: clusterFlags } = readCommandLine(
   { mayHaveWords: true },
 );
 if (!flags["no-build"]) prepare();
+if (flags.original && !process.env["SAGONG_OWN_NETWORK"]) {
+  // kube-apiserver refuses loopback addresses in endpoints, so the pods need a range of their own.
+  const setUp = 'ip link set lo up && ip address add 10.244.255.1/16 dev lo && exec "$@"';
+  const { status, error } = spawnSync(
+    "unshare",
+    ["--net", "sh", "-c", setUp, "sh", ...process.argv],
+    {
+      stdio: "inherit",
+      env: { ...process.env, SAGONG_OWN_NETWORK: "1" },
+    },
+  );
+  if (error) throw error;
+  process.exit(status ?? 1);
+}
 // Imported after the build, which creates these modules.
 const { seededRandom } = await import("@sagong/base");
 const { RealCluster } = await import("./plan/real-cluster.mjs");
+const { startOriginal, startSagong } = await import("./plan/control-planes.mjs");
+const { startWebhookServer } = await import("./plan/webhook-server.mjs");
 if (flags.without !== undefined) await disableController(flags.without);
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-plan-"));
+const webhooks = await startWebhookServer(join(folder, "webhooks"));
 /** @type {import("./plan/check-changes.mjs").Result[]} */
 const results = [];
 console.log(`Seed ${flags.seed}, ${flags.changes} changes, ${flags.clusters} clusters`);
-const runs = await Promise.allSettled(
-  Array.from({ length: flags.clusters }, (_, index) => runCluster(index)),
+let hasFailed = false;
+await Promise.all(
+  Array.from({ length: flags.clusters }, (_, index) =>
+    runCluster(index).catch((error) => {
+      hasFailed = true;
+      console.error(error);
+    }),
+  ),
 );
-const errors = runs.flatMap((run) => (run.status === "rejected" ? [run.reason] : []));
-for (const error of errors) console.error(error);
 report();
-if (errors.length > 0 || results.some(({ differences }) => differences.length > 0)) {
+if (hasFailed || results.some(({ differences }) => differences.length > 0)) {
   console.log(`Changes, predictions and logs: ${folder}`);
   process.exitCode = 1;
 } else rmSync(folder, { recursive: true, force: true });
@@ -85,10 +111,13 @@ async function runCluster(index) {
   const count = Math.floor((flags.changes + flags.clusters - 1 - index) / flags.clusters);
   if (count === 0) return;
   const offset = flags["port-offset"] + index * PORTS_PER_CLUSTER;
-  const cluster = new RealCluster(join(folder, `seed-${seed}`), [
-    `--port-offset=${offset}`,
-    ...clusterFlags,
-  ]);
+  const own = join(folder, `seed-${seed}`);
+  mkdirSync(own);
+  const cluster = new RealCluster(
+    await (flags.original
+      ? startOriginal(index)
+      : startSagong(own, [`--port-offset=${offset}`, ...clusterFlags])),
+  );
   try {
     const changes = generateChanges(seed, count, await cluster.open());
     let number = 0;
@@ -98,14 +127,11 @@ async function runCluster(index) {
       number++;
       if (flags.verbose || differences.length > 0)
         console.log(
-          `${differences.length > 0 ? "DIFFERS" : "same"}: seed ${seed}, change ${number}: ${change.title} (exit code ${prediction.code})`,
+          `${differences.length > 0 ? "DIFFERS" : "same"}: seed ${seed}, change ${number}: ${change.title}${change.user ? " as a user" : ""} (exit code ${prediction.code})`,
         );
       for (const text of differences) console.log(`    ${text}`);
       if (differences.length > 0)
-        writeFileSync(
-          join(folder, `seed-${seed}`, `change-${number}.json`),
-          JSON.stringify(result),
-        );
+        writeFileSync(join(own, `change-${number}.json`), JSON.stringify(result));
     }
   } finally {
     await cluster.close();
@@ -115,9 +141,11 @@ async function runCluster(index) {
 /** @param {number} seed @param {number} count @param {number} milliCpu */
 function generateChanges(seed, count, milliCpu) {
   const random = seededRandom(seed);
+  const isOriginal = Boolean(flags.original);
+  const setting = { milliCpu, webhooks, isOriginal, hasUser: isOriginal && seed % 2 === 0 };
   const changes = [];
   for (let shop = 1; changes.length < count; shop++)
-    changes.push(...lifeOfShop(random, { name: String(shop), edits: EDITS, milliCpu }));
+    changes.push(...lifeOfShop(random, { name: String(shop), edits: EDITS, ...setting }));
   return changes.slice(0, count);
 }
 
@@ -127,6 +155,7 @@ function report() {
   console.log(
     [
       `${results.length} changes of ${new Set(results.map(({ change }) => change.title)).size} kinds:`,
+      `${count(({ change }) => change.user)} are predicted by users,`,
       `${count(({ prediction }) => prediction.outcome.workloads.length)} change pods,`,
       `${count(({ prediction }) => prediction.code === 1)} are refused,`,
       `${count(({ prediction }) => prediction.code === 3)} do not complete,`,

@@ -7,13 +7,12 @@ import { signatureOf } from "./observe.mjs";
 /**
  * @typedef {import("./generate-changes.mjs").Change} Change
  * @typedef {import("./real-cluster.mjs").RealCluster} RealCluster
- * @typedef {import("./compare.mjs").Answer} Answer
  * @typedef {{ change: Change, prediction: import("./compare.mjs").Prediction, differences: readonly string[] }} Result
  * @typedef {object} Trial A change that was predicted and applied.
  * @property {Change} change
  * @property {import("./compare.mjs").Prediction} prediction
  * @property {import("./observe.mjs").Snapshot} before
- * @property {readonly Answer[]} answersBefore
+ * @property {import("./compare.mjs").Health} health
  * @property {import("./compare.mjs").Applied} applied
  */
 
@@ -33,7 +32,7 @@ export async function* checkChanges(cluster, changes, patienceMs) {
   /** @type {Trial | undefined} */
   let trial;
   /** @type {Awaited<ReturnType<typeof judge>>} */
-  let verdict = { differences: [], answers: await cluster.explainAll(), after: cluster.snapshot() };
+  let verdict = { differences: [], after: cluster.snapshot() };
   const hasMoved = () => signatureOf(cluster.snapshot()) !== signatureOf(verdict.after);
   for (const change of changes) {
     let prediction = await cluster.predict(change);
@@ -43,8 +42,9 @@ export async function* checkChanges(cluster, changes, patienceMs) {
     }
     if (trial) yield { ...trial, differences: verdict.differences };
     const before = cluster.snapshot();
+    const health = await cluster.readHealth(change);
     const applied = await cluster.apply(change, performance.now() + patienceMs);
-    trial = { change, prediction, before, answersBefore: verdict.answers, applied };
+    trial = { change, prediction, before, health, applied };
     verdict = await judge(cluster, trial, patienceMs);
   }
   if (!trial) return;
@@ -55,20 +55,21 @@ export async function* checkChanges(cluster, changes, patienceMs) {
 
 /**
  * @param {RealCluster} cluster @param {Trial} trial @param {number} patienceMs
- * @returns {Promise<{ differences: readonly string[], answers: readonly Answer[], after: Trial["before"] }>}
+ * @returns {Promise<{ differences: readonly string[], after: Trial["before"] }>}
  */
-async function judge(cluster, { prediction, before, answersBefore, applied }, patienceMs) {
+async function judge(cluster, { change, prediction, before, health, applied }, patienceMs) {
   const endMs = performance.now() + patienceMs;
   for (;;) {
+    await cluster.retryRefused();
     await cluster.settle(endMs);
     const after = cluster.snapshot();
     const isLate = performance.now() >= endMs;
     const ofPods = comparePods(prediction, { before, after, applied });
     if (ofPods.length > 0 && !isLate) continue;
-    const answers = await cluster.explainAll();
-    const ofProblems = compareProblems(prediction, { before: answersBefore, after: answers });
+    const now = await cluster.readHealth(change);
+    const ofProblems = compareProblems(prediction, { before: health, after: now });
     if (ofProblems.length === 0 || isLate)
-      return { differences: [...ofPods, ...ofProblems], answers, after };
+      return { differences: [...ofPods, ...ofProblems], after };
     await sleep(RETRY_MS);
   }
 }

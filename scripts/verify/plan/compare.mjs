@@ -7,6 +7,8 @@ import { hasRefusedPods, observeWaiting, observeWorkloads } from "./observe.mjs"
  * @typedef {import("../../../packages/insight/dist/why/index.js").Answer} Answer
  * @typedef {{ code: number, outcome: Outcome }} Prediction
  * @typedef {import("./observe.mjs").Snapshot} Snapshot
+ * @typedef {import("./read-holdings.mjs").Holdings} Holdings
+ * @typedef {{ namespace: string, answers: readonly Answer[], holdings: Holdings, variables: Holdings }} Health
  * @typedef {object} Applied
  * @property {boolean} isRefused Whether the server refused an object.
  * @property {number} unevicted Pods that a budget kept on the drained node.
@@ -55,20 +57,31 @@ export function comparePods({ code, outcome }, { before, after, applied }) {
 }
 
 /**
- * Compares `breaks` and `repairs` with the answers of `why` about the real cluster.
+ * Compares `breaks` and `repairs` with the answers of `why` about the real cluster, and with
+ * the rights and data that were really lost.
  * @param {Prediction} prediction
- * @param {{ before: readonly Answer[], after: readonly Answer[] }} answers
+ * @param {{ before: Health, after: Health }} health
  */
 export function compareProblems({ outcome }, { before, after }) {
-  const [old, now] = [before.filter(isProblem), after.filter(isProblem)];
+  const [old, now] = [before.answers.filter(isProblem), after.answers.filter(isProblem)];
   const same = (/** @type {readonly Answer[]} */ all, /** @type {Answer} */ one) =>
     all.find((other) => nameOf(other) === nameOf(one));
+  // Without a history, `why` cannot see that pods have old values in their variables.
+  const subject = { type: "deployments.apps", namespace: after.namespace, name: "web" };
+  const stale = { about: "deployment/web", subject, isWell: false, text: "has old values" };
+  if (findLosers(before.variables, after.variables).length > 0 && !same(now, stale))
+    now.push(stale);
   const breaks = now.filter(
     (one) => !same(old, one) || (one.field && one.field !== same(old, one)?.field),
   );
   const repairs = old.filter((one) => !same(now, one));
+  const losers = findLosers(before.holdings, after.holdings);
   const differences = [
-    ...differ("breaks", outcome.breaks.map(nameOf).toSorted(), breaks.map(nameOf).toSorted()),
+    ...differ(
+      "breaks",
+      outcome.breaks.map(nameOf).toSorted(),
+      [...breaks.map(nameOf), ...losers].toSorted(),
+    ),
     ...differ("repairs", outcome.repairs.map(nameOf).toSorted(), repairs.map(nameOf).toSorted()),
   ];
   const line = (/** @type {string} */ when) => (/** @type {Answer} */ one) =>
@@ -79,6 +92,13 @@ export function compareProblems({ outcome }, { before, after }) {
     ...now.map(line("after")),
   ];
   return differences.map((text) => `${text}${details.join("")}`);
+}
+
+/** @param {Holdings} before @param {Holdings} after */
+function findLosers(before, after) {
+  return [...after].flatMap(([name, held]) =>
+    before.get(name)?.some((one) => !held.includes(one)) ? name : [],
+  );
 }
 
 /** Metrics of new pods are missing for a while. The output says that load is not predicted. @param {Answer} answer */
@@ -116,7 +136,8 @@ function compareWorkloads(outcome, real) {
         wanted: seen.wanted,
       },
     );
-    if (counts.length > 0 || !seen?.isPlacedByRules) return counts;
+    if (counts.length > 0 || !seen?.isPlacedByRules || outcome.unseen.includes("nodes"))
+      return counts;
     return differ(`nodes of the new pods of ${key}`, nodes.toSorted(), seen.created.toSorted());
   });
 }

@@ -8,30 +8,43 @@
  */
 import * as make from "./manifests.mjs";
 import { HOSTNAME, manifest, workload, ZONE } from "./manifests.mjs";
+import * as rule from "./rule-manifests.mjs";
 
 /**
  * @typedef {import("./manifests.mjs").App} App
  * @typedef {import("./manifests.mjs").Manifest} Manifest
  * @typedef {{ apply: readonly Manifest[] } | { compose: string } | { scale: string, replicas: number }
  *   | { delete: string } | { drain: string }} Action
- * @typedef {Action & { title: string, namespace?: string }} Change
+ * @typedef {Action & { title: string, namespace?: string, user?: string | undefined }} Change
+ *   `user`: the namespace whose user predicts the change. Default: the administrator does.
  * @typedef {{ nextUint32(): number }} Random
+ * @typedef {object} Setting
+ * @property {number} milliCpu The size of a node.
+ * @property {{ url: string, caBundle: string }} webhooks
+ * @property {boolean} isOriginal
+ * @property {boolean} hasUser Whether a user of one namespace predicts what that user may change.
  */
 
 export const NODE_NAMES = ["node-1", "node-2", "node-3"];
 const TAINT = "example.com/maintenance";
 const KEYS = ["colour", "limit", "mode"];
+const ONLY_IN_SAGONG = ["wait for a job", "import a Compose project"];
+/** Edits whose outcome depends on nodes, volumes or classes. A user's plan names these as unseen. */
+const UNKNOWN_TO_USERS = /request|large pods|preempt|apart|pin pods|use a claim|daemon set|node/;
+const KINDS_OF_ADMINISTRATORS = /Role|Quota|LimitRange|Widget/;
 
 /**
  * Yields the changes of one shop.
  * @param {Random} random
- * @param {{ name: string, edits: number, milliCpu: number }} options `milliCpu`: the size of a node.
+ * @param {Setting & { name: string, edits: number }} options
  * @returns {Generator<Change>}
  */
-export function* lifeOfShop(random, { name, edits, milliCpu }) {
-  const shop = new Shop(random, name, milliCpu);
+export function* lifeOfShop(random, { name, edits, ...setting }) {
+  const shop = new Shop(random, name, setting);
   const namespace = shop.namespace;
   yield { title: "create the shop", namespace, apply: shop.create() };
+  const widgets = rule.FIELDS.slice(1).map((field) => rule.widget(namespace, field));
+  yield { title: "create custom objects", namespace, apply: widgets };
   for (let count = 0; count < edits; count++) yield { namespace, ...shop.edit() };
   yield { title: "delete the team", namespace, delete: `namespace/${shop.team}` };
   yield { title: "delete the shop", namespace, delete: `namespace/${namespace}` };
@@ -41,18 +54,20 @@ class Shop {
   /** @type {Map<string, App>} */
   #apps = new Map();
   #random;
+  #setting;
   #counter = 1;
   /** More than half of a node, so that each node has room for one such pod. */
   #big;
   /** Objects that exist and may be deleted, as `type/name`. */
   #deletable = new Set(["configmap/settings", "service/web", "deployment/web", "statefulset/db"]);
 
-  /** @param {Random} random @param {string} name @param {number} milliCpu */
-  constructor(random, name, milliCpu) {
+  /** @param {Random} random @param {string} name @param {Setting} setting */
+  constructor(random, name, setting) {
+    this.#setting = setting;
     this.#random = random;
     this.namespace = `shop-${name}`;
     this.team = `team-${name}`;
-    this.#big = `${Math.round(milliCpu * 0.6)}m`;
+    this.#big = setting.hasUser ? "5m" : `${Math.round(setting.milliCpu * 0.6)}m`;
   }
 
   /** @returns {readonly Manifest[]} */
@@ -62,7 +77,10 @@ class Shop {
       ...NODE_NAMES.map((name) => nodeManifest(name, [])),
       ...[namespace, team].map((name) => manifest("v1 Namespace", name)),
       manifest("scheduling.k8s.io/v1 PriorityClass", "urgent", { value: 1000 }),
-      ...make.admissionPolicy(namespace, "banned"),
+      ...this.#ruleEdits().flatMap(([, edit]) => edit().apply),
+      manifest("v1 ServiceAccount", `${namespace}/reader`),
+      this.#set("reader", { pod: { serviceAccountName: "reader" } }),
+      rule.definition(namespace, rule.FIELDS),
       this.#settings(KEYS),
       this.#quota(3),
       this.#limitRange("50m"),
@@ -83,12 +101,66 @@ class Shop {
 
   /** @returns {Change} */
   edit() {
-    const [title, action] = this.#pick([
+    const { isOriginal, hasUser } = this.#setting;
+    const edits = [
       ...this.#workloadEdits(),
       ...this.#networkEdits(),
       ...this.#clusterEdits(),
-    ]);
-    return { title, ...action() };
+    ].filter(
+      ([title]) =>
+        !(isOriginal && ONLY_IN_SAGONG.includes(title)) &&
+        !(hasUser && UNKNOWN_TO_USERS.test(title)),
+    );
+    const ofRules = [...this.#ruleEdits(), ...this.#ruledEdits()];
+    const [title, edit] = this.#pick(this.#pick([edits, edits, ofRules]));
+    const action = edit();
+    return { title, ...action, user: hasUser ? userFor(action, this.namespace) : undefined };
+  }
+
+  /** @returns {[string, () => { apply: Manifest[] }][]} */
+  #ruleEdits() {
+    const { namespace } = this;
+    const { webhooks, isOriginal, hasUser } = this.#setting;
+    const patch = () => this.#pick(hasUser ? ["harmless", "settings"] : Object.keys(rule.PATCHES));
+    const mostly = (/** @type {string} */ name) => this.#pick([name, name, "nobody"]);
+    const grant = () => ({
+      verbs: this.#some(rule.VERBS),
+      resources: this.#some(rule.READABLE),
+      account: mostly("reader"),
+    });
+    const hook = (/** @type {{ app: string, patch?: string }} */ fields) =>
+      applying(rule.webhook(namespace, webhooks, fields));
+    const version = isOriginal ? "v1beta1" : "v1";
+    return [
+      [
+        "edit the validating policy",
+        () => applying(...rule.validatingPolicy(namespace, ["banned", mostly("checked")])),
+      ],
+      [
+        "edit the mutating policy",
+        () => applying(...rule.mutatingPolicy(namespace, version, patch())),
+      ],
+      ["edit the validating webhook", () => hook({ app: mostly("guarded") })],
+      ["edit the mutating webhook", () => hook({ app: mostly("injected"), patch: patch() })],
+      ["edit the role", () => applying(...rule.rights(namespace, "Role", grant()))],
+      ["edit the cluster role", () => applying(...rule.rights(namespace, "ClusterRole", grant()))],
+    ];
+  }
+
+  /** Edits that meet a policy, a webhook or custom objects. @returns {[string, () => Action][]} */
+  #ruledEdits() {
+    const rollOut = (/** @type {string} */ name) => () =>
+      applying(this.#set(name, { version: ++this.#counter, replicas: this.#between(1, 2) }));
+    return [
+      ["roll out under the validating policy", rollOut("checked")],
+      ["roll out under the mutating policy", rollOut("mutated")],
+      ["roll out under the validating webhook", rollOut("guarded")],
+      ["roll out under the mutating webhook", rollOut("injected")],
+      [
+        "edit the definition",
+        () => applying(rule.definition(this.namespace, this.#some(rule.FIELDS))),
+      ],
+    ];
   }
 
   /** @returns {[string, () => Action & { namespace?: string }][]} */
@@ -215,7 +287,13 @@ class Shop {
         make.service(namespace, { app: "web", port: 80, targetPort: "http", ...fields }),
       );
     };
-    const backends = [{}, {}, { name: "wbe" }, { port: 81 }, { className: "nginx" }];
+    const backends = [
+      {},
+      {},
+      { name: "wbe" },
+      { port: 81 },
+      this.#setting.hasUser ? {} : { className: "nginx" },
+    ];
     const peers = [[], [{}], [{ from: [{ podSelector: { matchLabels: { app: "db" } } }] }]];
     return [
       ["change the selector", () => service({ app: this.#pick(["web", "wbe"]) })],
@@ -403,10 +481,23 @@ class Shop {
     return /** @type {T} */ (choices[this.#between(0, choices.length - 1)]);
   }
 
+  /** All values, or all but one. @param {readonly string[]} values */
+  #some(values) {
+    return values.toSpliced(this.#between(0, values.length), 1);
+  }
+
   /** @param {number} min @param {number} max */
   #between(min, max) {
     return min + (this.#random.nextUint32() % (max - min + 1));
   }
+}
+
+/** The namespace whose user may make the change. @param {Action} action @param {string} shop */
+function userFor(action, shop) {
+  if (!("apply" in action)) return shop;
+  const [namespace, ...others] = new Set(action.apply.map(({ metadata }) => metadata.namespace));
+  const isAllowed = action.apply.every(({ kind }) => !KINDS_OF_ADMINISTRATORS.test(kind));
+  return isAllowed && others.length === 0 && namespace !== "nowhere" ? namespace : undefined;
 }
 
 /** @param {...Manifest} apply */

@@ -153,30 +153,6 @@ export function cronJob(namespace, suspend) {
   return manifest("batch/v1 CronJob", `${namespace}/yearly`, { spec });
 }
 
-/** A policy that refuses the pods of one application. @param {string} namespace @param {string} app */
-export function admissionPolicy(namespace, app) {
-  const group = "admissionregistration.k8s.io/v1";
-  const rule = {
-    apiGroups: [""],
-    apiVersions: ["v1"],
-    operations: ["CREATE"],
-    resources: ["pods"],
-  };
-  const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": namespace } };
-  const expression = `!has(object.metadata.labels) || object.metadata.labels.app != '${app}'`;
-  return [
-    manifest(`${group} ValidatingAdmissionPolicy`, namespace, {
-      spec: {
-        matchConstraints: { resourceRules: [rule], namespaceSelector },
-        validations: [{ expression }],
-      },
-    }),
-    manifest(`${group} ValidatingAdmissionPolicyBinding`, namespace, {
-      spec: { policyName: namespace, validationActions: ["Deny"] },
-    }),
-  ];
-}
-
 /** @param {number} version @param {number} replicas @param {string} condition */
 export function composeProject(version, replicas, condition) {
   const common = {

@@ -1,9 +1,7 @@
 // @ts-check
-/** A cluster of `sagong start` with three nodes, and the commands of a user. Import it after the build. */
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+/** A real cluster, and the commands of a user. Import it after the build. */
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as api from "@sagong/api";
@@ -18,14 +16,15 @@ import { planCommand } from "../../../packages/cli/dist/objects/plan.js";
 import { objectCommand } from "../../../packages/cli/dist/session/session.js";
 import { whatIfCommand } from "../../../packages/cli/dist/objects/what-if.js";
 import { connectAsAdmin } from "../../../packages/orchestrator/dist/layout/write-kubeconfigs.js";
-import { supervisedSpawnOptions } from "../../bench/shared/clusters.mjs";
+import { retryUntil } from "../../../test/dist/support/until.js";
 import { root } from "../../lib/prepare.mjs";
-import { NODE_NAMES } from "./generate-changes.mjs";
 import { isBusy } from "./observe.mjs";
+import { readHoldings, readVariables } from "./read-holdings.mjs";
 
 /** @typedef {import("./generate-changes.mjs").Change} Change */
 
-const START_LIMIT_MS = 180_000;
+/** kube-apiserver compiles changed policies once a second, and does not say when it is done. */
+const POLICY_DELAY_MS = 2_000;
 const POLL_MS = 100;
 /** Time without any change after which the cluster counts as settled. */
 const QUIET_MS = 700;
@@ -35,8 +34,9 @@ const WATCHED = [api.PODS, api.PERSISTENT_VOLUME_CLAIMS, api.NAMESPACES, ...WORK
 const KUBECTL = existsSync(`${root}.tools/kubectl`) ? `${root}.tools/kubectl` : "kubectl";
 
 export class RealCluster {
-  #child;
-  #log;
+  #plane;
+  /** Kubeconfigs by namespace. @type {Map<string, string | undefined>} */
+  #users = new Map();
   #kubeconfig;
   /** @type {any} */
   #client;
@@ -44,36 +44,14 @@ export class RealCluster {
   #informers = new Map();
   #changedMs = 0;
 
-  /** @param {string} folder @param {readonly string[]} flags of `sagong start` */
-  constructor(folder, flags) {
-    mkdirSync(folder);
-    this.#log = join(folder, "log");
-    this.#kubeconfig = join(folder, "data", "kubeconfig");
-    const output = openSync(this.#log, "a");
-    const words = [
-      "start",
-      `--data-dir=${join(folder, "data")}`,
-      "--members=1",
-      `--nodes=${NODE_NAMES.length}`,
-      "--container-runtime=process",
-      ...flags,
-    ];
-    this.#child = spawn(
-      process.execPath,
-      [`${root}packages/cli/bin/sagong.mjs`, ...words],
-      supervisedSpawnOptions(output),
-    );
-    closeSync(output);
+  /** @param {import("./control-planes.mjs").ControlPlane} plane */
+  constructor(plane) {
+    this.#plane = plane;
+    this.#kubeconfig = plane.kubeconfig;
   }
 
-  /** Waits until the cluster is ready. Resolves with the CPU of one node, in thousandths. */
+  /** Resolves with the CPU of one node, in thousandths. */
   async open() {
-    const endMs = performance.now() + START_LIMIT_MS;
-    while (!readFileSync(this.#log, "utf8").includes("KUBECONFIG")) {
-      if (this.#child.exitCode !== null || performance.now() > endMs)
-        throw new Error(`The cluster did not start:\n${readFileSync(this.#log, "utf8")}`);
-      await sleep(POLL_MS);
-    }
     const clock = realClock();
     const { client } = connectAsAdmin(this.#kubeconfig, clock);
     this.#client = client;
@@ -83,6 +61,9 @@ export class RealCluster {
       this.#informers.set(resource, informer);
       await informer.synced();
     }
+    await retryUntil("the ingress class exists", 60_000, () =>
+      client.get(api.INGRESS_CLASSES, { name: "sagong" }),
+    );
     const cpu = String(
       (await client.get(api.NODES, { name: "node-1" })).status?.allocatable?.["cpu"],
     );
@@ -92,8 +73,7 @@ export class RealCluster {
   async close() {
     await Promise.all([...this.#informers.values()].map((one) => one.close()));
     await this.#client?.close();
-    this.#child.kill("SIGTERM");
-    if (this.#child.exitCode === null) await once(this.#child, "exit");
+    await this.#plane.stop();
   }
 
   /** @returns {import("./observe.mjs").Snapshot} */
@@ -119,7 +99,7 @@ export class RealCluster {
 
   /** Runs `plan` or `what-if`. @param {Change} change @returns {Promise<import("./compare.mjs").Prediction>} */
   async predict(change) {
-    const flags = ["--strict", "-o", "json"];
+    const flags = ["--strict", "-o", "json", ...(await this.#flagsOf(change))];
     const { code, out, err } = await ("apply" in change || "compose" in change
       ? this.#runWithFile(planCommand, flags, change)
       : this.#run(whatIfCommand, [...whatIfFlags(change), ...flags, "-n", change.namespace ?? ""]));
@@ -145,22 +125,50 @@ export class RealCluster {
     const { code } = await ("delete" in change
       ? this.#run(deleteCommand, [change.delete, "--wait=false", "-n", namespace])
       : this.#runWithFile(applyCommand, [], change));
+    if ("apply" in change && change.apply.some(({ kind }) => kind.includes("AdmissionPolicy")))
+      await sleep(POLICY_DELAY_MS);
     return { ...done, isRefused: code !== 0 };
   }
 
-  /** The answers of `why` about all objects. */
-  async explainAll() {
+  /** Makes refused replica sets try again. Their pauses grow to 16 minutes. */
+  async retryRefused() {
+    const patch = { metadata: { annotations: { retried: String(Date.now()) } } };
+    for (const set of this.#list(api.REPLICA_SETS).filter(
+      ({ status }) => status?.conditions?.length,
+    ))
+      await api.ifFound(
+        this.#client.patch(api.REPLICA_SETS, api.keyOf(set), patch, { type: "merge" }),
+      );
+  }
+
+  /** @param {Change} change */
+  async #flagsOf({ user }) {
+    if (user === undefined) return [];
+    if (!this.#users.has(user)) this.#users.set(user, await this.#plane.addUser?.(user));
+    return [`--kubeconfig=${this.#users.get(user)}`];
+  }
+
+  /** Asks `why` as the author of the change. @param {Change} change @returns {Promise<import("./compare.mjs").Health>} */
+  async readHealth(change) {
     /** @type {readonly import("./compare.mjs").Answer[]} */
     let answers = [];
     const run = async (/** @type {any} */ session) => {
-      ({ answers } = await new Inquiry(session).explainAll(undefined));
+      ({ answers } = await new Inquiry(session).explainAll(change.user));
     };
     const { code, err } = await this.#run(
       objectCommand({ name: "why", description: "", usage: "", examples: [], run }),
-      [],
+      await this.#flagsOf(change),
     );
     if (code !== 0) throw new Error(`why failed: ${err}`);
-    return answers;
+    const { namespace = "" } = change;
+    const pods = this.#list(api.PODS);
+    const holdings = await readHoldings(this.#client, namespace, pods);
+    return {
+      namespace,
+      answers,
+      holdings,
+      variables: await readVariables(this.#client, namespace, pods),
+    };
   }
 
   /** Asks kubectl whether it accepts the drain. Then evicts as it does, but without its pauses. @param {string} name @param {number} endMs */
