@@ -48,7 +48,8 @@ const MARK = /^\s*[\^~]+\s*$/;
 const TRACE: readonly RegExp[] = [
   /^\s*$/,
   /^\s+at /, // Node.js and Java.
-  /^\s*\.{3} \d+ (?:more|lines)/,
+  /^\s*\.{3} \d+ (?:more|lines|common frames)/,
+  /^npm notice\b/,
   /^Emitted 'error' event on .* at:$/,
   /^Node\.js v\d/,
   /^Traceback \(most recent call last\):$/,

@@ -12,12 +12,12 @@ export function placementCause(
   causes: readonly Answer[],
   nodes: readonly NodeFit[],
 ): Answer | undefined {
-  // Most clusters have tainted nodes that are not meant for the pod.
-  const main = causes.find(({ field }) => field !== "spec.tolerations") ?? causes[0];
+  const [main, ...rest] = causes;
   if (!main) return undefined;
   const shortage = nodes
     .flatMap(({ obstacles }) => obstacles)
     .find(({ field, lack }) => field === main.field && lack && !lack.isAboveCapacity);
-  const others = causes.filter((one) => one !== main);
+  // The obstacles of other nodes would look like causes of this one.
+  const others = rest.filter(({ about, alike = [] }) => [about, ...alike].includes(main.about));
   return { ...withCauses(main, others), causeKey: shortage?.key ?? `${main.field} ${main.text}` };
 }

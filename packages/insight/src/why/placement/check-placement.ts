@@ -37,6 +37,8 @@ export interface NodeFit {
   readonly node: string;
   /** Empty if the node accepts the pod. */
   readonly obstacles: readonly PlacementBlocker[];
+  /** Whether the node is kept free for the control plane, and the pod does not ask for it. */
+  readonly isReserved?: boolean;
 }
 
 export interface Placement {
@@ -70,8 +72,33 @@ export function checkPlacement(
   const nodes = cluster.nodes().map((node) => ({
     node: node.node.metadata.name,
     obstacles: judges.flatMap((judge) => judge(node)),
+    ...(isReserved(node.node, pod) && { isReserved: true }),
   }));
   return { nodes };
+}
+
+const CONTROL_PLANE =
+  /^(?:node-role\.kubernetes\.io\/|kubernetes\.io\/role=)(?:control-plane|master)\b/;
+
+function isReserved(node: Node, pod: Pod): boolean {
+  const labels = Object.entries(node.metadata.labels ?? {});
+  if (!labels.some((pair) => CONTROL_PLANE.test(pair.join("=")))) return false;
+  const { nodeSelector = {}, affinity } = pod.spec ?? {};
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const wanted = (terms?.nodeSelectorTerms ?? []).flatMap((one) => one.matchExpressions ?? []);
+  const isAskedFor = labels
+    .filter(([key]) => !/kubernetes\.io\/(?:os|arch)$/.test(key))
+    .some(
+      ([key, value]) =>
+        nodeSelector[key] === value ||
+        wanted.some(
+          (one) =>
+            one.key === key &&
+            (one.operator === "In" ? one.values?.includes(value) : one.operator === "Exists"),
+        ),
+    );
+  // A cordoned node has a taint, too.
+  return !isAskedFor && findUntoleratedTaints(pod, node, ["NoSchedule"]).length > 0;
 }
 
 type Describe = (node: CandidateNode, refusal: Refusal) => readonly PlacementBlocker[];

@@ -86,7 +86,7 @@ function rulesFor(
  * One answer for each kind of obstacle. Describes the node that is closest to accepting the pod.
  */
 export function explainBlockers(nodes: readonly NodeFit[]): readonly Answer[] {
-  const found = nodes
+  const found = withoutReserved(nodes)
     .toSorted(byNearness)
     .flatMap(({ node, obstacles }) => obstacles.map((obstacle) => ({ node, obstacle })));
   return [...groupBy(found, ({ obstacle }) => obstacle.key).values()].flatMap((kind) => {
@@ -103,13 +103,21 @@ export function explainBlockers(nodes: readonly NodeFit[]): readonly Answer[] {
   });
 }
 
-/** Nodes that the pod selects come first, then those with the fewest obstacles. */
+/** A closed control plane node refuses all pods, so it does not explain why this one waits. */
+function withoutReserved(nodes: readonly NodeFit[]): readonly NodeFit[] {
+  const workers = nodes.filter(({ isReserved }) => !isReserved);
+  return workers.length > 0 ? workers : nodes;
+}
+
+/** Nodes that are meant for the pod come first, then those with the fewest obstacles. */
 function byNearness(a: NodeFit, b: NodeFit): number {
-  const isPassedOver = ({ obstacles }: NodeFit): number =>
-    Number(
-      obstacles.some(({ field }) => /^spec\.(?:nodeSelector|affinity\.nodeAffinity)/.test(field)),
-    );
-  return isPassedOver(a) - isPassedOver(b) || a.obstacles.length - b.obstacles.length;
+  return distanceOf(a) - distanceOf(b) || a.obstacles.length - b.obstacles.length;
+}
+
+function distanceOf({ obstacles }: NodeFit): number {
+  const has = (rule: RegExp): boolean => obstacles.some(({ field }) => rule.test(field));
+  if (has(/^spec\.(?:nodeSelector|affinity\.nodeAffinity)/)) return 2;
+  return has(/^spec\.tolerations/) ? 1 : 0;
 }
 
 function shortfallOf({ lack }: PlacementBlocker): number {
@@ -120,7 +128,8 @@ function shortfallOf({ lack }: PlacementBlocker): number {
  * Solutions for the nodes with the fewest obstacles. Each combination of obstacles gets one
  * solution.
  */
-export function placementHelp(nodes: readonly NodeFit[]): readonly string[] {
+export function placementHelp(all: readonly NodeFit[]): readonly string[] {
+  const nodes = withoutReserved(all);
   const fewest = Math.min(...nodes.map(({ obstacles }) => obstacles.length));
   const ways = new Map<string, NodeFit>();
   const total = ({ obstacles }: NodeFit): number =>

@@ -50,3 +50,9 @@ export function probeFailure(events: readonly Event[], kind: RegExp): string | u
   return events.findLast(({ reason, message = "" }) => reason === "Unhealthy" && kind.test(message))
     ?.message;
 }
+
+/** During the back-off, some kubelets have the registry's error only in an event. */
+export function pullFailure(events: readonly Event[], { image }: Container): string | undefined {
+  return events.findLast(({ message }) => message?.startsWith(`Failed to pull image "${image}"`))
+    ?.message;
+}

@@ -33,9 +33,11 @@ import {
   eventsAbout,
   livenessFailure,
   probeFailure,
+  pullFailure,
   reasonsSince,
   timeOf,
 } from "./container-events.js";
+import { explainEarlyProbe } from "./early-probe.js";
 import { explainHealth } from "./explain-health.js";
 import { runsToCompletion } from "./explain-lingering.js";
 import { explainSentImage } from "./explain-sent-image.js";
@@ -202,8 +204,10 @@ function findPrecedingChange(
   return causes.length > 0 ? { causes } : {};
 }
 
-function explainImageFailure(facts: Facts, placed: LocatedContainer, message = ""): Answer {
+function explainImageFailure(facts: Facts, placed: LocatedContainer, told = ""): Answer {
   const { container, pod, place } = placed;
+  const lacksReason = told === `Back-off pulling image "${container.image}"`;
+  const message = (lacksReason ? pullFailure(facts.events(pod), container) : undefined) ?? told;
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
   const evidence = [...(message ? [message] : []), ...explainRefusedFallback(facts, pod)];
@@ -263,6 +267,7 @@ function explainCrash(
     ...crashTimes(last, events),
     symptom: { ...symptom, log: lines },
   });
+  const setup = explainSetup(facts, placed, said) ?? explainEarlyProbe(placed, last, killed);
   const ofPort = killed === undefined ? portHelp(facts, pod, reasons) : undefined;
   return problemAnswer(
     nameOf("pod", pod),
@@ -273,7 +278,7 @@ function explainCrash(
       evidence,
       // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
       // program that takes the port.
-      ...withSetup(explainSetup(facts, placed, said), ofPort ? changes.map(withoutHelp) : changes),
+      ...withSetup(setup, ofPort ? changes.map(withoutHelp) : changes),
       help:
         killed === undefined
           ? (ofPort ?? volumeHelp(placed, said) ?? exitHelp(facts, last, placed))

@@ -6,6 +6,7 @@ import { hasFinished, HOST_PROCESS_FORBIDDEN, WAIT_FOR } from "@sagong/api/exten
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";
+import { isTransient } from "../../state/answer-state.js";
 import { accountOf, explainRefusedRequests } from "../access/explain-account.js";
 import {
   type Answer,
@@ -92,7 +93,9 @@ function explainScheduledPod(
   pod: Stored<Pod>,
   deepen: (answer: Answer) => Answer,
 ): Answer {
-  const [failing, ...more] = explainContainerProblems(facts, pod);
+  const [failing, ...more] = explainContainerProblems(facts, pod).toSorted(
+    (a, b) => Number(isTransient(a)) - Number(isTransient(b)),
+  );
   const troubles = [explainNodeProblem(facts, pod), failing && deepen(failing), ...more].filter(
     (one) => one !== undefined,
   );
@@ -102,7 +105,9 @@ function explainScheduledPod(
   if (isReady && troubles.length === 0) return explainReady(facts, pod);
   const [first, ...others] = troubles.length > 0 ? troubles : explainStartProblems(facts, pod);
   if (!first) return explainLingering(facts, pod) ?? explainGates(facts, pod);
-  return withCauses(first, others);
+  // A container that is still starting must not hide the lasting problem of another one.
+  const isLasting = others.length > 0 && !isTransient(first);
+  return withCauses(isLasting ? { ...first, isTransient: false } : first, others);
 }
 
 /** A ready pod has a problem if it could not start again, cannot reach what it needs, or has old settings. */
@@ -286,6 +291,7 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
   if (failed) {
     const path = explainMissingPath(facts, pod, messageOf(failed));
     if (path) return [path];
+    if (messageOf(failed).includes("OOM-killed")) return [explainTinyLimit(pod, failed)];
     const isAttached = facts.events(pod).some(({ message }) => message?.startsWith("Multi-Attach"));
     const held = isAttached && explainHeldClaims(facts, pod);
     if (held) return [held];
@@ -301,6 +307,17 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
     ];
   }
   return [];
+}
+
+/** The limits of the containers also apply to the runtime's process that sets up the pod. */
+function explainTinyLimit(pod: Stored<Pod>, failed: Event): Answer {
+  const limit = pod.spec?.containers[0]?.resources?.limits?.["memory"];
+  const text = `cannot start: its memory limit${limit ? ` of ${limit}` : ""} is too low to set it up`;
+  return problemAnswer(nameOf("pod", pod), text, {
+    field: "spec.containers[0].resources.limits.memory",
+    evidence: [messageOf(failed)],
+    help: ["a higher memory limit; check its unit, too: Mi, not m or Ki"],
+  });
 }
 
 function messageOf({ message, reason }: Event): string {

@@ -10,7 +10,7 @@ import type { Facts } from "../facts.js";
 import { dataReferencesOf } from "./missing-references.js";
 import { isHostProcess, NOT_FOUND, pathsIn } from "./volume-help.js";
 
-interface FailingContainer {
+export interface FailingContainer {
   readonly pod: Stored<Pod>;
   readonly container: Container;
   readonly place: string;

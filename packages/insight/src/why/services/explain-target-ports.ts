@@ -7,7 +7,8 @@ import { hostAndPort } from "@sagong/base";
 import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
 import type { Facts, Listener } from "../facts.js";
 import { onePerOwner } from "./service-pods.js";
-import { remarkInSurvey } from "../remarks.js";
+import { judgeSuspicion } from "../logs/recent-errors.js";
+import { clientErrors } from "./client-errors.js";
 import { transientFor } from "../unobserved-change.js";
 
 /** Maximum number of pods that are checked. The pods of a service are usually similar. */
@@ -39,7 +40,9 @@ export function explainTargetPorts(
   const [guess] = asked.flatMap(({ pod, listeners }) =>
     listeners ? [] : (guessFromDeclaredPorts(used, pod) ?? []),
   );
-  return guess && !facts.isPrediction ? remarkInSurvey(facts, guess) : guess;
+  if (!guess || facts.isPrediction || !facts.isSurvey) return guess;
+  const { isGuess: _isGuess, ...suspicion } = guess;
+  return judgeSuspicion(facts, suspicion, clientErrors(facts, used.service, used.ports));
 }
 
 function isPlaceholder({ name, port }: ServicePort): boolean {

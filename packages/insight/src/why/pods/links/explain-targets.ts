@@ -15,7 +15,8 @@ import { explainNoEndpoints, type PodsExplainer } from "../../services/explain-e
 import { answersPartly } from "../../services/explain-wide-selector.js";
 import { matchedPods, portsText } from "../../services/service-pods.js";
 import { subjectOf } from "../../subjects.js";
-import { isFromCompose, type PodTarget, targetsOf } from "./pod-targets.js";
+import { isFromCompose, type PodTarget, secretTargetsOf, targetsOf } from "./pod-targets.js";
+import { explainDatabaseRefusal } from "./database-refusal.js";
 import { explainClosedEgress } from "./closed-egress.js";
 
 /** The failure of a pod, for which a service may be the reason. */
@@ -53,7 +54,7 @@ export function explainFailingTargets(
   const said = failure.evidence.join("\n");
   const words = hostWordsOf(said);
   const isLikely = said === "" || ABOUT_NETWORK.test(said);
-  const named = targetsOf(facts, pod);
+  const named = [...targetsOf(facts, pod), ...(isLikely ? secretTargetsOf(facts, pod) : [])];
   const logged = ABOUT_NETWORK.test(said) ? targetsInLog(facts, pod, words) : [];
   const targets = [
     ...named,
@@ -63,14 +64,20 @@ export function explainFailingTargets(
   const needsProof = said.includes("probe failed") && !ABOUT_DNS.test(said);
   const answers = targets.flatMap((target) => {
     const answer = target.service
-      ? (explainTarget(facts, pod, target) ?? explainSilentService(facts, pod, { target, failure }))
+      ? (explainTarget(facts, pod, target) ??
+        explainSilentService(facts, pod, { target, failure }) ??
+        explainOwnResolver(facts, pod, target, failure))
       : explainUnknownName(facts, pod, target, needsProof);
     if (!answer) return [];
     const { isGuess, ...rest } = answer;
     const isNamed = words.has(target.name) || words.has(target.service?.spec?.clusterIP ?? " ");
     return isNamed || (isLikely && !isGuess) ? rest : { ...rest, isGuess: true };
   });
-  return [...explainBlockedDns(facts, pod, targets.length > 0 || ABOUT_DNS.test(said)), ...answers];
+  return [
+    ...explainBlockedDns(facts, pod, targets.length > 0 || ABOUT_DNS.test(said)),
+    ...answers,
+    ...explainDatabaseRefusal(targets, failure.evidence),
+  ];
 }
 
 /** The words of a text, and the first label of each. */
@@ -92,12 +99,15 @@ function targetsInLog(facts: Facts, pod: Pod, words: ReadonlySet<string>): reado
 
 function targetProblem(
   pod: Stored<Pod>,
-  { host, port, variable, field }: PodTarget,
+  { host, name, port, variable, field, isSecret }: PodTarget,
   fault: string,
   more: Partial<Answer>,
 ): Answer {
   const source = variable ?? (field === "" ? "as its log says" : "in its arguments");
-  const text = `connects to ${host}${port === undefined ? "" : `:${port}`} (${source}), but ${fault}`;
+  const address = isSecret
+    ? `${name} (${source}, with a value from a secret)`
+    : `${host}${port === undefined ? "" : `:${port}`} (${source})`;
+  const text = `connects to ${address}, but ${fault}`;
   return problemAnswer(nameOf("pod", pod), text, { ...(field !== "" && { field }), ...more });
 }
 
@@ -109,7 +119,8 @@ function explainTarget(facts: Facts, pod: Stored<Pod>, target: PodTarget): Answe
   const ports = usedPorts(service, port);
   if (ports.length === 0 && port !== undefined && hasFixedPorts(service)) {
     const help = [`use one of its ports: ${portsText(service)}`];
-    return targetProblem(pod, target, `service/${target.name} has no port ${port}`, { help });
+    const lacked = target.isSecret ? "such port" : `port ${port}`;
+    return targetProblem(pod, target, `service/${target.name} has no ${lacked}`, { help });
   }
   // A Compose file separates its networks on purpose.
   const cause = isFromCompose(pod)
@@ -132,6 +143,35 @@ function explainMachineResolver(pod: Stored<Pod>, target: PodTarget): Answer | u
     {
       field: "spec.dnsPolicy",
       help: [`set dnsPolicy: ${hostNetwork ? "ClusterFirstWithHostNet" : "ClusterFirst"}`],
+    },
+  );
+}
+
+/** A pod's own name servers may know the services, so only a failed lookup speaks against them. */
+function explainOwnResolver(
+  facts: Facts,
+  pod: Stored<Pod>,
+  target: PodTarget,
+  { evidence }: PodFailure,
+): Answer | undefined {
+  const { dnsPolicy, dnsConfig } = pod.spec ?? {};
+  if (dnsPolicy !== "None") return undefined;
+  const failed = [...evidence, ...lastErrors(facts, pod).map(({ line }) => line)].find(
+    (line) =>
+      LOOKUP_FAILURE.test(line) && (hostWordsOf(line).has(target.name) || /\.svc\b/.test(line)),
+  );
+  if (failed === undefined) return undefined;
+  const servers = formatList(dnsConfig?.nameservers ?? []);
+  return targetProblem(
+    pod,
+    target,
+    `with dnsPolicy: None it asks only ${servers}, and lookups of services fail`,
+    {
+      evidence: evidence.includes(failed) ? [] : [failed],
+      field: "spec.dnsPolicy",
+      help: [
+        "set dnsPolicy: ClusterFirst, or put the cluster's name server and search domains into dnsConfig",
+      ],
     },
   );
 }

@@ -1,7 +1,16 @@
 /** Finds the services that a pod connects to, by its variables and arguments. Pure. */
-import { CONFIG_MAPS, NAMESPACES, SERVICES, type Stored } from "@sagong/api";
+import {
+  CONFIG_MAPS,
+  NAMESPACES,
+  type ObjectKey,
+  SECRETS,
+  SERVICES,
+  type Stored,
+} from "@sagong/api";
+import { decodeBase64 } from "@sagong/api/codec";
 import { LINKS, NAMES } from "@sagong/api/extensions";
 import type { Container, EnvVar, Pod, Service } from "@sagong/api/gen/core-v1";
+import { decodeUtf8 } from "@sagong/base";
 import { type ServiceAddress, serviceAddressesOf } from "../../../references/service-addresses.js";
 import type { Facts } from "../../facts.js";
 import { isComposeService } from "../pod-template.js";
@@ -10,13 +19,30 @@ export interface PodTarget extends ServiceAddress {
   readonly namespace: string;
   /** Undefined if the address leads nowhere. */
   readonly service: Stored<Service> | undefined;
+  /** Whether a part of the address is in a secret. Answers then show only the service's name. */
+  readonly isSecret?: boolean;
 }
 
 /** Values of secrets are not searched, because answers would show parts of them. */
 export function targetsOf(facts: Facts, pod: Pod): readonly PodTarget[] {
+  return findTargets(facts, pod, false);
+}
+
+/** The services of its namespace whose host or port the pod gets from a secret. */
+export function secretTargetsOf(facts: Facts, pod: Pod): readonly PodTarget[] {
+  const open = targetsOf(facts, pod);
+  return findTargets(facts, pod, true)
+    .filter(({ host, port }) => !open.some((one) => one.host === host && one.port === port))
+    .map((target) => ({ ...target, isSecret: true }));
+}
+
+function findTargets(facts: Facts, pod: Pod, readsSecrets: boolean): readonly PodTarget[] {
   const { metadata, spec } = pod;
   if (!spec) return [];
-  const resolve = (one: Container): Container => ({ ...one, env: variablesOf(facts, pod, one) });
+  const resolve = (one: Container): Container => ({
+    ...one,
+    env: variablesOf(facts, pod, one, readsSecrets),
+  });
   const addresses = serviceAddressesOf({
     ...spec,
     initContainers: (spec.initContainers ?? []).map(resolve),
@@ -31,6 +57,8 @@ export function targetsOf(facts: Facts, pod: Pod): readonly PodTarget[] {
   return [...distinct.values()].toReversed().flatMap((address) => {
     const { host, name, namespace = metadata.namespace ?? "", isQualified } = address;
     if (ownNames.includes(host)) return [];
+    // A request for any other name would put a part of the secret into logs and error messages.
+    if (readsSecrets && !isLocalService(facts, pod, { namespace, name })) return [];
     // `example.com` has the same form as `web.shop`.
     const isAmbiguous = address.namespace !== undefined && !isQualified;
     if (isAmbiguous && namespace !== metadata.namespace && !hasNamespace(facts, namespace))
@@ -41,6 +69,11 @@ export function targetsOf(facts: Facts, pod: Pod): readonly PodTarget[] {
     const service = found === "absent" ? undefined : found;
     return [{ ...address, field: sourceField(pod, address.field), namespace, service }];
   });
+}
+
+function isLocalService(facts: Facts, { metadata }: Pod, { namespace, name }: ObjectKey): boolean {
+  const services = namespace === metadata.namespace ? facts.list(SERVICES, namespace) : [];
+  return services?.some((one) => one.metadata.name === name) ?? false;
 }
 
 function hasNamespace(facts: Facts, name: string): boolean {
@@ -59,19 +92,32 @@ function hasOtherNames(pod: Pod): boolean {
   return isFromCompose(pod) || dnsPolicy === "None" || (dnsConfig?.searches ?? []).length > 0;
 }
 
-/** The container's variables with the values from config maps. Those of `envFrom` come last. */
-function variablesOf(facts: Facts, { metadata }: Pod, container: Container): EnvVar[] {
+/** The container's variables with their values. Those of `envFrom` come last. */
+function variablesOf(
+  facts: Facts,
+  { metadata }: Pod,
+  container: Container,
+  readsSecrets: boolean,
+): EnvVar[] {
   const { env = [], envFrom = [] } = container;
   const dataOf = (name: string | undefined) =>
     (name ? facts.get(CONFIG_MAPS, { namespace: metadata.namespace, name })?.data : undefined) ??
     {};
+  const secretOf = (name: string | undefined): Readonly<Record<string, string>> => {
+    if (!name || !readsSecrets) return {};
+    const { data = {} } = facts.get(SECRETS, { namespace: metadata.namespace, name }) ?? {};
+    return Object.fromEntries(
+      Object.entries(data).map(([key, value]) => [key, decodeUtf8(decodeBase64(value))]),
+    );
+  };
   const own = env.map(({ name, value, valueFrom }) => {
-    const source = valueFrom?.configMapKeyRef;
+    const { configMapKeyRef: source, secretKeyRef: secret } = valueFrom ?? {};
+    if (secret) return { name, value: secretOf(secret.name)[secret.key] ?? "" };
     return { name, value: (source ? dataOf(source.name)[source.key] : value) ?? "" };
   });
   const imported = new Map(
-    envFrom.flatMap(({ configMapRef, prefix = "" }) =>
-      Object.entries(dataOf(configMapRef?.name)).map(
+    envFrom.flatMap(({ configMapRef, secretRef, prefix = "" }) =>
+      Object.entries(secretRef ? secretOf(secretRef.name) : dataOf(configMapRef?.name)).map(
         ([key, value]) => [prefix + key, value] as const,
       ),
     ),

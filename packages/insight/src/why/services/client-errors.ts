@@ -1,0 +1,33 @@
+/** Searches the logs of a service's clients for failed connections to it. Pure. */
+import { PODS, type Stored } from "@sagong/api";
+import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
+import type { Facts } from "../facts.js";
+import type { LoggedError } from "../logs/error-tally.js";
+import { lastErrors } from "../logs/recent-errors.js";
+import { targetsOf } from "../pods/links/pod-targets.js";
+import { onePerOwner } from "./service-pods.js";
+
+const MAX_CLIENTS = 4;
+const NO_CONNECTION = /refused|timeout|timed ?out|unreachable|no route/i;
+
+/** Pods that name the service come first. Clients of other services may log what those pass on. */
+export function clientErrors(
+  facts: Facts,
+  { metadata: { namespace, name }, spec }: Stored<Service>,
+  ports: readonly ServicePort[],
+): readonly LoggedError[] {
+  const addresses = new Set(
+    ports.flatMap(({ port }) => [`${name}:${port}`, `${spec?.clusterIP}:${port}`]),
+  );
+  return onePerOwner((facts.list(PODS, namespace) ?? []).filter(isReady))
+    .map((pod) => ({ pod, names: targetsOf(facts, pod).map((one) => one.name) }))
+    .filter(({ names }) => names.length > 0)
+    .toSorted((a, b) => Number(b.names.includes(name)) - Number(a.names.includes(name)))
+    .slice(0, MAX_CLIENTS)
+    .flatMap(({ pod }) => lastErrors(facts, pod))
+    .filter(
+      ({ line }) =>
+        NO_CONNECTION.test(line) && line.match(/[\w.-]+:\d+/g)?.some((one) => addresses.has(one)),
+    );
+}
