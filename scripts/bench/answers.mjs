@@ -41,8 +41,20 @@ const COMMANDS = [
   "why pod/web-0-a-0",
   "why deployment/web-0",
   "why service/web-0",
+  "why configmap/web-0",
   "plan -f new-image.json",
 ];
+/** The answers about these objects need other pods than their own. They are created last. */
+const BROKEN = {
+  "pod/too-large": {
+    kind: "Pod",
+    spec: { containers: [{ name: "main", image: "web", resources: { requests: { cpu: "15" } } }] },
+  },
+  "service/misspelt": {
+    kind: "Service",
+    spec: { selector: { app: "wbe-0" }, ports: [{ port: 80 }] },
+  },
+};
 const PRINT_CPU = `data:text/javascript,process.on("exit", () => console.error(JSON.stringify(process.cpuUsage())))`;
 
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-answers-`);
@@ -54,15 +66,27 @@ try {
   const changed = deploymentOf("team-0", "web-0", "registry.example/web:2");
   writeFileSync(`${folder}/new-image.json`, JSON.stringify(changed));
   console.log(`Pods: ${flags.pods}; namespaces: ${flags.namespaces}; KUBECONFIG=${kubeconfig}`);
-  for (const command of flags.runs > 0 ? COMMANDS : []) {
-    const seconds = [];
-    for (let run = 0; run < flags.runs; run++) seconds.push(await measureCpuSeconds(command));
-    console.log(`${command.padEnd(24)} ${median(seconds).toFixed(2)} s`);
+  for (const command of COMMANDS) await printMedian(command);
+  for (const [target, object] of Object.entries(BROKEN)) {
+    const metadata = { name: target.split("/")[1] };
+    writeFileSync(
+      `${folder}/broken.json`,
+      JSON.stringify({ apiVersion: "v1", metadata, ...object }),
+    );
+    await measureCpuSeconds("apply -f broken.json");
+    await printMedian(`why ${target}`);
   }
   if (flags.keep) await once(process, "SIGINT");
 } finally {
   await server.stop();
   rmSync(folder, { recursive: true, force: true });
+}
+
+/** @param {string} command */
+async function printMedian(command) {
+  const seconds = [];
+  for (let run = 0; run < flags.runs; run++) seconds.push(await measureCpuSeconds(command));
+  if (flags.runs > 0) console.log(`${command.padEnd(24)} ${median(seconds).toFixed(2)} s`);
 }
 
 /** Rejects if the command fails. @param {string} command */

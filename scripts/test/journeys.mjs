@@ -38,6 +38,7 @@ export const JOURNEYS = [
   "test/kubernetes/aggregation.test.ts",
   "test/kubernetes/monitoring.test.ts",
   "test/kubernetes/plan-reality.test.ts",
+  "test/kubernetes/foreign-cluster.test.ts",
   "test/kubernetes/operator.test.ts",
   "test/kubernetes/controller-managers.test.ts",
   "test/network/scale-to-zero.test.ts",

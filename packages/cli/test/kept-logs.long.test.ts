@@ -130,6 +130,20 @@ describe("kept logs", () => {
     expect(then.out).toMatch(/keeps crashing.*Error: no such table/s);
   });
 
+  it("explains a failed job after its deletion", async () => {
+    const space = await newNamespace();
+    const template = {
+      spec: specOf("echo 'Error: no such table'; exit 3", { restartPolicy: "Never" }),
+    };
+    const spec = { backoffLimit: 0, ttlSecondsAfterFinished: 0, template };
+    await apply(space, { apiVersion: "batch/v1", kind: "Job", metadata: { name: "once" }, spec });
+    await vi.waitFor(async () => {
+      const { out } = await space.run(whyCommand, "job/once");
+      expect(out).toMatch(/its last state follows.*has failed.*exit code 3.*no such table/s);
+    }, WAIT);
+    expect(await space.run(whyCommand, "job/never")).toMatchObject({ code: 1, out: "" });
+  });
+
   it("gives a namespace's user its past, but not that of an earlier namespace", async () => {
     const space = await newNamespace();
     const { namespace } = space;

@@ -1,4 +1,4 @@
-import { badRequest } from "@sagong/api";
+import { ApiError, badRequest } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import type { ContainerLog } from "../why/facts.js";
@@ -7,9 +7,10 @@ import { readReply } from "./inquiry.js";
 /** Reads the log of a container whose runs have printed these texts. */
 function readContainerLog(
   runs: ContainerLog["runs"],
-  printed: readonly string[],
+  printed: readonly string[] | ApiError,
 ): Promise<unknown> {
   const stream = async (path: string): Promise<Iterable<Buffer>> => {
+    if (printed instanceof ApiError) throw printed;
     const text = printed.at(path.includes("previous=true") ? -2 : -1);
     if (text === undefined) throw badRequest("previous terminated container not found");
     return [Buffer.from(text)];
@@ -29,5 +30,13 @@ it.each([
   "readReply() picks the right log from the runs %j if they printed %j",
   async (runs, printed, lines) => {
     expect(await readContainerLog(runs, printed)).toEqual({ kind: "lines", lines });
+  },
+);
+
+it.each(["Forbidden", "InternalError"] as const)(
+  "readReply() does not take a log as empty after %s",
+  async (reason) => {
+    const reply = await readContainerLog(["current"], new ApiError(reason, "no"));
+    expect(reply).toMatchObject({ kind: "refused" });
   },
 );

@@ -32,7 +32,12 @@ export function workload(name: string, spec: object, status: object = READY): Ku
   return [
     object(DEPLOYMENTS, name, {
       spec: { replicas: 1, template },
-      status: { replicas: 1, updatedReplicas: 1, availableReplicas: available },
+      status: {
+        replicas: 1,
+        updatedReplicas: 1,
+        readyReplicas: available,
+        availableReplicas: available,
+      },
     }),
     object(REPLICA_SETS, `${name}-1`, {
       metadata: ownedBy("Deployment", name),

@@ -1,0 +1,104 @@
+/** Owners, node autoscalers and refused reads. The marks and events are those in each tool's source. */
+import * as api from "@sagong/api";
+import { expect, it } from "vitest";
+import { isTransient } from "../state/answer-state.js";
+import { allHelp } from "./answer.js";
+import { explainAll } from "./explain-all.js";
+import { managerOf, managerText } from "./owners/manager-of.js";
+import { NODE, object, ownerMetadata } from "./testing/given-objects.js";
+import { shop } from "./testing/given-shop.js";
+import { explainFirstObject, judgeCluster, NOW } from "./testing/why-of.js";
+
+const tracked = (id: string) => ({ annotations: { "argocd.argoproj.io/tracking-id": id } });
+const ofFlux = (group: string) => ({
+  labels: {
+    [`${group}.toolkit.fluxcd.io/name`]: "a",
+    [`${group}.toolkit.fluxcd.io/namespace`]: "b",
+  },
+});
+const ARGO = tracked("shop:apps/Deployment:default/web");
+const INSTANCE = { labels: { "app.kubernetes.io/instance": "shop" } };
+const HELM = { annotations: { "meta.helm.sh/release-name": "shop" } };
+
+it.each([
+  [ARGO, "the Argo CD Application shop"],
+  [tracked("team_shop:apps/Deployment:default/web"), "the Argo CD Application team/shop"],
+  [tracked("shop:apps/Deployment:other/web"), undefined],
+  [
+    { ...INSTANCE, managedFields: [{ manager: "argocd-controller" }] },
+    "the Argo CD Application shop",
+  ],
+  [INSTANCE, undefined],
+  [ofFlux("kustomize"), "the Flux Kustomization b/a"],
+  [{ ...HELM, ...ofFlux("helm") }, "the Flux HelmRelease b/a"],
+  [{ ...HELM, ...ownerMetadata("parent") }, undefined],
+])("managerOf() reads %j as %s", (metadata, expected) => {
+  const manager = managerOf(object(api.DEPLOYMENTS, "web", { metadata }));
+  expect(manager && managerText(manager)).toBe(expected);
+});
+
+it.each([
+  ["argocd-controller", "revert it in the source of the Argo CD Application shop"],
+  ["kubectl-edit", "kubectl edit service/web -n default"],
+])("advises for a write by %s: %s", (manager, advice) => {
+  const managedFields = [{ manager, time: NOW, fieldsV1: { "f:spec": { "f:selector": {} } } }];
+  const metadata = { ...ARGO, creationTimestamp: "2026-01-01T00:00:00Z", managedFields };
+  const objects = [object(api.SERVICES, "web", { metadata, spec: { selector: { app: "wbe" } } })];
+  const answer = explainFirstObject(api.SERVICES, {
+    objects,
+    resources: [api.SERVICES],
+    isForeign: true,
+  });
+  expect(answer.causes).toMatchObject([{ isGuess: true, change: { source: "managedFields" } }]);
+  expect(allHelp(answer)).toContain(`if that change is the cause: ${advice}`);
+});
+
+it.each([
+  ["default-scheduler", "FailedScheduling", NOW, "Cluster Autoscaler may add a node", false],
+  ["cluster-autoscaler", "TriggeredScaleUp", NOW, "has asked for a node", true],
+  ["cluster-autoscaler", "NotTriggerScaleUp", NOW, "cannot add a suitable node", false],
+  ["karpenter", "Nominated", "2025-12-31T23:00:00Z", "Karpenter has asked for a node", false],
+  ["karpenter", "FailedScheduling", NOW, "Karpenter cannot add", false],
+])(
+  "after %s reports %s for a pod that waits since %s: %s",
+  (component, reason, since, text, passes) => {
+    const condition = { type: "PodScheduled", reason: "Unschedulable", lastTransitionTime: since };
+    const event = { source: { component }, reason, involvedObject: { name: "web" } };
+    const objects = [
+      object(api.PODS, "web", {
+        spec: { containers: [{ name: "main", resources: { requests: { cpu: "9" } } }] },
+        status: { phase: "Pending", conditions: [condition] },
+      }),
+      NODE,
+      object(api.CONFIG_MAPS, "cluster-autoscaler-status", {
+        metadata: { namespace: "kube-system" },
+      }),
+      { ...object(api.EVENTS, "event"), ...event },
+    ];
+    const answer = explainFirstObject(api.PODS, { objects, isForeign: true });
+    expect(answer.text).toContain(text);
+    expect(isTransient(answer)).toBe(passes);
+  },
+);
+
+it.each([
+  api.CONFIG_MAPS,
+  api.DEPLOYMENTS,
+  api.ENDPOINT_SLICES,
+  api.INGRESS_CLASSES,
+  api.NETWORK_POLICIES,
+  api.NODES,
+  api.PERSISTENT_VOLUME_CLAIMS,
+  api.PODS,
+  api.REPLICA_SETS,
+  api.SECRETS,
+  api.SERVICES,
+])("a survey names refused $resource, and raises no alarm", (resource) => {
+  const set = object(api.STATEFUL_SETS, "queue", { status: { readyReplicas: 1 } });
+  const cluster = shop({ objects: resource === api.PODS ? [set] : [], forbidden: [resource] });
+  const { result, unchecked } = judgeCluster(cluster, (facts) =>
+    facts.trackUnchecked(() => explainAll(facts, undefined)),
+  );
+  expect(result.filter(({ isWell }) => !isWell)).toEqual([]);
+  expect(unchecked).toContain(`the ${resource.resource}: forbidden`);
+});
