@@ -35,7 +35,7 @@ const { realClock } = await import("@sagong/base/real");
 const { connectAsAdmin } =
   await import("../../packages/orchestrator/dist/layout/write-kubeconfigs.js");
 const { BenchmarkServer } = await import("./api/api-server.mjs");
-const { createApps, deploymentOf } = await import("./answers/create-apps.mjs");
+const { createApps, createBrokenObjects, deploymentOf } = await import("./answers/create-apps.mjs");
 
 const COMMANDS = [
   "why pod/web-0-a-0",
@@ -44,17 +44,8 @@ const COMMANDS = [
   "why configmap/web-0",
   "plan -f new-image.json",
 ];
-/** The answers about these objects need other pods than their own. They are created last. */
-const BROKEN = {
-  "pod/too-large": {
-    kind: "Pod",
-    spec: { containers: [{ name: "main", image: "web", resources: { requests: { cpu: "15" } } }] },
-  },
-  "service/misspelt": {
-    kind: "Service",
-    spec: { selector: { app: "wbe-0" }, ports: [{ port: 80 }] },
-  },
-};
+/** The answers about these objects need other pods than their own. */
+const ABOUT_BROKEN = ["why pod/too-large", "why pod/too-large --nodes", "why service/misspelt"];
 const PRINT_CPU = `data:text/javascript,process.on("exit", () => console.error(JSON.stringify(process.cpuUsage())))`;
 
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-answers-`);
@@ -67,15 +58,9 @@ try {
   writeFileSync(`${folder}/new-image.json`, JSON.stringify(changed));
   console.log(`Pods: ${flags.pods}; namespaces: ${flags.namespaces}; KUBECONFIG=${kubeconfig}`);
   for (const command of COMMANDS) await printMedian(command);
-  for (const [target, object] of Object.entries(BROKEN)) {
-    const metadata = { name: target.split("/")[1] };
-    writeFileSync(
-      `${folder}/broken.json`,
-      JSON.stringify({ apiVersion: "v1", metadata, ...object }),
-    );
-    await measureCpuSeconds("apply -f broken.json");
-    await printMedian(`why ${target}`);
-  }
+  const admin = connectAsAdmin(kubeconfig, realClock()).client;
+  await createBrokenObjects(admin, "team-0").finally(() => admin.close());
+  for (const command of ABOUT_BROKEN) await printMedian(command);
   if (flags.keep) await once(process, "SIGINT");
 } finally {
   await server.stop();
@@ -86,7 +71,7 @@ try {
 async function printMedian(command) {
   const seconds = [];
   for (let run = 0; run < flags.runs; run++) seconds.push(await measureCpuSeconds(command));
-  if (flags.runs > 0) console.log(`${command.padEnd(24)} ${median(seconds).toFixed(2)} s`);
+  if (flags.runs > 0) console.log(`${command.padEnd(26)} ${median(seconds).toFixed(2)} s`);
 }
 
 /** Rejects if the command fails. @param {string} command */

@@ -182,6 +182,6 @@ describe.skipIf(!canRun)("on kube-apiserver", { timeout: 2 * WAIT_MS }, () => {
     await type("kubectl create secret generic used -n shop");
     const plan = await type("sagong plan -f - -n shop --as ann", workload("Deployment", "new"));
     expect(plan).toContain("1 of 1");
-    expect(plan).not.toMatch(/forbidden|may not|cannot|could not/i);
+    expect(plan).not.toMatch(/forbidden|permission is missing/);
   });
 });

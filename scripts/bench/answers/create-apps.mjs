@@ -36,6 +36,17 @@ export async function createApps(client, { pods, namespaces }) {
   await Promise.all(Array.from({ length: APPS_IN_FLIGHT }, work));
 }
 
+/** @param {Client} client @param {string} namespace */
+export async function createBrokenObjects(client, namespace) {
+  await create(client, api.PODS, {
+    metadata: { namespace, name: "too-large" },
+    spec: { containers: [{ name: "main", image: "web", resources: { requests: { cpu: "15" } } }] },
+    status: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
+  });
+  const spec = { selector: { app: "wbe-0" }, ports: PORTS };
+  await create(client, api.SERVICES, { metadata: { namespace, name: "misspelt" }, spec });
+}
+
 /** @param {string} namespace @param {string} name @param {string} image */
 export function deploymentOf(namespace, name, image) {
   const labels = { app: name };

@@ -156,6 +156,7 @@ async function explainNamed(
   if (!chosen) return explainUrl(session, words, view);
   const inquiry = new Inquiry(withSchedulerSettings(session, flags), {
     searchesLogs: chosen.length === 1,
+    samplesNodes: chosen.length === 1 && view?.nodes === false,
   });
   const answers: Answer[] = [];
   const unseen = new Set<string>();
@@ -166,8 +167,7 @@ async function explainNamed(
       const found = await inquiry.whyEvenIfDeleted(resource, key).catch(async (error: unknown) => {
         throw await withNotFoundHint(error, object, session);
       });
-      // A single answer is always shown, and has its own list.
-      if (chosen.length > 1 || !view) for (const one of found.unseen) unseen.add(one);
+      for (const one of found.unseen) unseen.add(one);
       answers.push(found.answer);
     });
   } finally {

@@ -28,6 +28,8 @@ import { explainByLeftEvents, explainDeleted } from "../why/changes/explain-dele
 import { isForeignServer } from "./is-foreign-server.js";
 import { readErrors } from "./read-errors.js";
 
+type InquiryOptions = Pick<FactsContext, "searchesLogs" | "samplesNodes">;
+
 export interface InquiryResult {
   readonly answer: Answer;
   /** Resources to which the server denied access. The answer may therefore be incomplete. */
@@ -48,9 +50,9 @@ export class Inquiry {
   readonly #session: InquirySession;
   readonly #replies = new Map<string, Reply>();
   #isForeign: Promise<boolean> | undefined;
-  readonly #options: Pick<FactsContext, "searchesLogs">;
+  readonly #options: InquiryOptions;
 
-  constructor(session: InquirySession, options: Pick<FactsContext, "searchesLogs"> = {}) {
+  constructor(session: InquirySession, options: InquiryOptions = {}) {
     this.#options = options;
     this.#session = session;
   }

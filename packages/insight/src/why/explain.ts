@@ -11,6 +11,7 @@ import {
   HORIZONTAL_POD_AUTOSCALERS,
   HTTP_ROUTES,
   INGRESSES,
+  isCustomResource,
   JOBS,
   type KubeObject,
   NAMESPACES,
@@ -149,7 +150,8 @@ function applyRules(facts: Facts, resource: Resource, object: Stored): Answer {
     found ??
     explainOther(facts, resource, {
       object,
-      owned: () => explainOwnedProblems(facts, object),
+      // The search reads all workloads and pods of the namespace.
+      owned: () => (isCustomResource(resource) ? explainOwnedProblems(facts, object) : []),
     })
   );
 }

@@ -180,6 +180,8 @@ export interface FactsContext {
   readonly isForeign?: boolean;
   /** Whether the logs of running containers are searched without a suspicion. */
   readonly searchesLogs?: boolean;
+  /** Whether `Answer.nodes` may have only some nodes of a large cluster. */
+  readonly samplesNodes?: boolean;
   readonly compilePath?: PathExpressionCompiler | undefined;
   /** Reads the Base64 data of a TLS secret. Without it, certificates are not checked. */
   readonly inspectCertificate?: CertificateInspector | undefined;
@@ -200,6 +202,7 @@ export class Facts {
   readonly isPrediction: boolean;
   readonly isForeign: boolean;
   readonly searchesLogs: boolean;
+  readonly samplesNodes: boolean;
   readonly inspectCertificate: FactsContext["inspectCertificate"];
   readonly #compilePath: FactsContext["compilePath"];
   #lacksPathCompiler = false;
@@ -227,6 +230,7 @@ export class Facts {
       isPrediction = false,
       isForeign = false,
       searchesLogs = false,
+      samplesNodes = false,
     }: FactsContext,
   ) {
     this.#replies = replies;
@@ -235,6 +239,7 @@ export class Facts {
     this.isPrediction = isPrediction;
     this.isForeign = isForeign;
     this.searchesLogs = searchesLogs;
+    this.samplesNodes = samplesNodes;
     this.resources = resources;
     this.#compilePath = compilePath;
     this.inspectCertificate = inspectCertificate;

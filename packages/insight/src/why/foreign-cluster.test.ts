@@ -4,6 +4,8 @@ import { expect, it } from "vitest";
 import { isTransient } from "../state/answer-state.js";
 import { allHelp } from "./answer.js";
 import { explainAll } from "./explain-all.js";
+import { explain } from "./explain.js";
+import type { Reply } from "./facts.js";
 import { managerOf, managerText } from "./owners/manager-of.js";
 import { NODE, object, ownerMetadata } from "./testing/given-objects.js";
 import { shop } from "./testing/given-shop.js";
@@ -84,7 +86,6 @@ it.each([
 it.each([
   api.CONFIG_MAPS,
   api.DEPLOYMENTS,
-  api.ENDPOINT_SLICES,
   api.INGRESS_CLASSES,
   api.NETWORK_POLICIES,
   api.NODES,
@@ -101,4 +102,28 @@ it.each([
   );
   expect(result.filter(({ isWell }) => !isWell)).toEqual([]);
   expect(unchecked).toContain(`the ${resource.resource}: forbidden`);
+});
+
+it.each([
+  ["9", 15, false],
+  ["1", 60, true],
+])("a refused pod with %s CPUs is checked on %i of 60 nodes", (cpu, count, readsAll) => {
+  const nodes = Array.from({ length: 60 }, (_, i) => ({
+    ...NODE,
+    metadata: { name: `n${i}`, labels: { pool: `p${i}` } },
+  }));
+  const pod = object(api.PODS, "web", {
+    spec: {
+      nodeSelector: { pool: "p59" },
+      containers: [{ name: "main", resources: { requests: { cpu } } }],
+    },
+    status: { conditions: [{ type: "PodScheduled", reason: "Unschedulable" }] },
+  }) as api.Stored;
+  const replies = new Map<string, Reply>();
+  const cluster = { objects: [pod, ...nodes], samplesNodes: true };
+  const answer = judgeCluster(cluster, (facts) => explain(facts, api.PODS, pod), replies);
+  expect(answer.nodes).toHaveLength(count);
+  expect(answer.nodes?.map(({ node }) => node)).toContain("n59");
+  expect(replies.has("pods in all namespaces")).toBe(readsAll);
+  expect(answer.unchecked === undefined).toBe(readsAll);
 });

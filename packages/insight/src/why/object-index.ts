@@ -30,7 +30,7 @@ export const controlledBy: Lookup = createLookup(({ metadata }) =>
   (metadata.ownerReferences ?? []).filter(({ controller }) => controller).map(({ uid }) => uid),
 );
 /** Objects by `key=value`. */
-export const withLabel: Lookup = createLookup(({ metadata }) =>
+const withLabel: Lookup = createLookup(({ metadata }) =>
   Object.entries(metadata.labels ?? {}).map(([key, value]) => `${key}=${value}`),
 );
 

@@ -10,8 +10,9 @@ import {
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
   STORAGE_CLASSES,
+  type Stored,
 } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, volumeClaimNames } from "@sagong/api/types";
 import {
   ClusterCache,
@@ -22,15 +23,20 @@ import {
 import { devicesIn } from "@sagong/scheduler/plugins";
 import type { Facts } from "../facts.js";
 
+export interface ClusterPart {
+  readonly nodes: readonly Stored<Node>[];
+  readonly pods: readonly Stored<Pod>[];
+}
+
 /** Building a view visits all pods, so the waiting pods of one round share it. */
 const caches = new WeakMap<Facts, ClusterCache>();
 const EMPTY = new ClusterCache();
 
 /** Undefined if the server denies access to a part of it. The next call changes the result. */
-export function clusterOf(facts: Facts, pod: Pod): ClusterView | undefined {
-  const cache = caches.get(facts) ?? buildCache(facts);
+export function clusterOf(facts: Facts, pod: Pod, part?: ClusterPart): ClusterView | undefined {
+  const cache = part ? buildCache(facts, part) : (caches.get(facts) ?? buildCache(facts));
   if (!cache) return undefined;
-  caches.set(facts, cache);
+  if (!part) caches.set(facts, cache);
   const storage = usesClaims(pod) ? storageOf(facts, pod.metadata.namespace) : EMPTY.storage;
   const devices = pod.spec?.resourceClaims?.length ? devicesOf(facts) : EMPTY.devices;
   if (!storage || !devices) return undefined;
@@ -39,8 +45,9 @@ export function clusterOf(facts: Facts, pod: Pod): ClusterView | undefined {
   return cache;
 }
 
-function buildCache(facts: Facts): ClusterCache | undefined {
-  const [nodes, pods, namespaces] = [facts.list(NODES), facts.list(PODS), facts.list(NAMESPACES)];
+function buildCache(facts: Facts, part?: ClusterPart): ClusterCache | undefined {
+  const { nodes, pods } = part ?? { nodes: facts.list(NODES), pods: facts.list(PODS) };
+  const namespaces = facts.list(NAMESPACES);
   if (!nodes || !pods) return undefined;
   const cache = new ClusterCache();
   for (const { metadata } of namespaces ?? []) {

@@ -2,7 +2,7 @@
  * Explains why a pod has no node. Each kind of obstacle is listed once, together with the simplest
  * solutions. Pure.
  */
-import type { Stored } from "@sagong/api";
+import { NODES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { groupBy } from "@sagong/base";
 import type { Plugins } from "@sagong/scheduler/framework";
@@ -11,8 +11,8 @@ import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { transientFor } from "../unobserved-change.js";
 import { amountText } from "./amount-text.js";
-import { clusterOf } from "./build-cluster-view.js";
-import { checkPlacement, type NodeFit, type PlacementBlocker } from "./check-placement.js";
+import { checkNodes } from "./check-nodes.js";
+import type { NodeFit, PlacementBlocker } from "./check-placement.js";
 import { explainLostVolumes } from "./explain-lost-volumes.js";
 
 /** Maximum number of solutions. Each one is sufficient on its own. */
@@ -25,9 +25,8 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
     const text = `waits for pods of lower priority to leave node/${nominated}`;
     return problemAnswer(about, text, { field: "status.nominatedNodeName" });
   }
-  const cluster = clusterOf(facts, pod);
   const { plugins, told: rules } = rulesFor(pod, facts);
-  const placement = cluster && checkPlacement(pod, cluster, plugins.filters);
+  const placement = checkNodes(facts, pod, plugins.filters);
   const told = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message;
   if (!placement) {
     return problemAnswer(about, `waits for a node${told ? `: ${told}` : ""}`, {
@@ -54,11 +53,14 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
       },
     );
   }
+  const total = facts.list(NODES)?.length ?? 0;
+  const verdict =
+    nodes.length < total && told ? { evidence: [...(rules.evidence ?? []), told] } : rules;
   const lost = explainLostVolumes(facts, pod);
   return problemAnswer(
     about,
-    `waits for a node: ${nodes.length === 1 ? "the only node does not accept" : `none of ${nodes.length} nodes accepts`} it`,
-    { causes: [...explainBlockers(nodes), ...lost], help: placementHelp(nodes), ...rules, nodes },
+    `waits for a node: ${nodes.length === 1 ? "the only node does not accept" : `none of ${total} nodes accepts`} it`,
+    { causes: [...explainBlockers(nodes), ...lost], help: placementHelp(nodes), ...verdict, nodes },
   );
 }
 

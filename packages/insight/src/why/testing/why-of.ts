@@ -36,6 +36,7 @@ export interface GivenCluster {
   readonly listeners?: readonly Listener[];
   /** Listeners of single pods by their names. */
   readonly listenersByPod?: Readonly<Record<string, readonly Listener[]>>;
+  readonly samplesNodes?: boolean;
   readonly isForeign?: boolean;
   readonly searchesLogs?: boolean;
   readonly edits?: readonly PastEdit[];
@@ -66,7 +67,7 @@ export function judgeCluster<T>(
 ): T {
   const context = { ...cluster, nowMs: Date.parse(NOW) };
   for (;;) {
-    const facts = new Facts(replies, context);
+    const facts = new Facts(replies, { ...context, samplesNodes: cluster.samplesNodes ?? false });
     const result = judge(facts);
     if (facts.open.size === 0) return result;
     for (const [name, question] of facts.open) replies.set(name, reply(question, cluster));

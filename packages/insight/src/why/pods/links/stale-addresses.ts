@@ -6,19 +6,25 @@ import type { Facts } from "../../facts.js";
 import { agoText } from "../../moment-text.js";
 import { restartCommandHelp, startTimeOf } from "./stale-variables.js";
 
+/** A remark costs the history of a service, so only the youngest services get one. */
+const MAX_REMARKS = 10;
+
 /** This is a problem if the container's settings mention the variable, and otherwise a remark. */
 export function explainStaleAddresses(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const { containers = [], enableServiceLinks = true } = pod.spec ?? {};
-  if (!enableServiceLinks) return [];
+  if (!enableServiceLinks || facts.isForeign) return [];
   const answers = containers.flatMap((container) => {
     const startedMs = startTimeOf(pod, container);
     const mentioned = mentionedVariables(container);
     if (Number.isNaN(startedMs) || (facts.isSurvey && mentioned.length === 0)) return [];
-    return (facts.list(SERVICES, pod.metadata.namespace) ?? []).flatMap((service) => {
+    const younger = (facts.list(SERVICES, pod.metadata.namespace) ?? [])
+      .filter((service) => createdAtMs(service) >= startedMs)
+      .toSorted((a, b) => createdAtMs(b) - createdAtMs(a));
+    return younger.flatMap((service, rank) => {
       const variable = `${service.metadata.name.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`;
       const isUsed = mentioned.includes(variable);
       const isOverridden = container.env?.some(({ name }) => name === variable);
-      if (isOverridden || (facts.isSurvey && !isUsed)) return [];
+      if (isOverridden || (!isUsed && (facts.isSurvey || rank >= MAX_REMARKS))) return [];
       const move = describeMove(facts, service, startedMs);
       if (!move) return [];
       const [about, text] = [nameOf("service", service), `${move} in ${variable}`];
@@ -29,6 +35,10 @@ export function explainStaleAddresses(facts: Facts, pod: Stored<Pod>): readonly 
   });
   const problemsLast = answers.toSorted((a, b) => Number(b.isWell) - Number(a.isWell));
   return [...new Map(problemsLast.map((one) => [one.about, one])).values()];
+}
+
+function createdAtMs({ metadata }: Service): number {
+  return Date.parse(metadata.creationTimestamp ?? "");
 }
 
 function mentionedVariables({ command = [], args = [], env = [] }: Container): readonly string[] {
@@ -42,8 +52,7 @@ function describeMove(
   { metadata, spec }: Stored<Service>,
   startedMs: number,
 ): string | undefined {
-  const { namespace, name, creationTimestamp = "" } = metadata;
-  if (!(Date.parse(creationTimestamp) >= startedMs)) return undefined;
+  const { namespace, name } = metadata;
   const later = facts.changes(SERVICES, { namespace, name }).filter(({ ms }) => ms >= startedMs);
   const old = (later[0]?.before as Service | undefined)?.spec?.clusterIP; // The history is that of a service.
   const creation = later.findLast(({ what }) => what === "created");
