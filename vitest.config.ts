@@ -6,7 +6,7 @@ import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 
 /** `npm test` builds first and tests the result. `npx vitest` tests the source, which needs no build. */
 const isBuilt = process.env["TEST_BUILT_CODE"] === "true";
-const conditions = [...(isBuilt ? [] : ["sagong-source"]), "node", "import", "module", "default"];
+const conditions = [...(isBuilt ? [] : ["sagong-source"]), "node", "import", "default"];
 
 /** Examples import the package as its users do. */
 const alias = [

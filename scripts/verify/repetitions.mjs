@@ -14,6 +14,7 @@ const HELP = `npm run verify -- repetitions
 const FILES = [
   "test/package/package.test.ts",
   "test/kubernetes/scenarios.test.ts",
+  "test/kubernetes/mcp.test.ts",
   "test/compose/compose.test.ts",
   "test/store/chaos.test.ts",
   "test/store/follow.test.ts",

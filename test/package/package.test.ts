@@ -12,6 +12,7 @@ import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { findScriptLoadDifferences } from "./support/differences-as-scripts.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
+import { connectAgent } from "../support/mcp-agent.js";
 import { REPEATS_ALL } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
@@ -24,8 +25,8 @@ const PORT_OFFSET = 1_000;
 /** Shipped files: the program, its chunks, the console, data, install scripts, types, licences. */
 const SHIPPED =
   /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
-/** Catches files and libraries that get into the package by accident. It has 2.9 MB. */
-const PACKED_BYTES_MAX = 3_100_000;
+/** Catches files and libraries that get into the package by accident. It has 3.2 MB. */
+const PACKED_BYTES_MAX = 3_400_000;
 /** Packing compiles and bundles, while other tests run. */
 const PACK_LIMIT_MS = 300_000;
 
@@ -193,6 +194,13 @@ async function runDeployment(user: FreshInstall): Promise<void> {
     });
     const answer = await run("curl", ["-sS", `http://${address}:8080/`]);
     expect(answer).toMatchObject({ stdout: expect.stringMatching(/^hello from web-/), stderr: "" });
+    const agent = await connectAgent(["--kubeconfig", cluster.kubeconfig], user.sagong);
+    const plan = agent.call("plan", {
+      manifests: readFileSync(manifest, "utf8").replace("replicas: 3", "replicas: 2"),
+    });
+    expect(await plan.finally(agent.close)).toMatchObject({
+      workloads: [{ wanted: { after: 2 } }],
+    });
     const waitForProcessesToEnd = (): Promise<void> =>
       retryUntil("every process has ended", 30_000, async () =>
         expect(cluster.leftovers()).toEqual([]),

@@ -37,7 +37,8 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   operator: [...API, "insight"],
   compose: ["base", "api", "client"],
   apps: [...COMPONENTS, "orchestrator", "insight", "compose"],
-  cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps"],
+  mcp: ["base", "api", "client", "insight", "compose"],
+  cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],
   // For tests
   fixtures: [...COMPONENTS, "insight"],
   robustness: [...STORE, ...COMPONENTS],

@@ -69,6 +69,7 @@ export const COMMANDS: Commands = toCommandMap({
   why: async () => (await import("./objects/why.js")).whyCommand,
   plan: async () => (await import("./objects/plan.js")).planCommand,
   "what-if": async () => (await import("./objects/what-if.js")).whatIfCommand,
+  mcp: async () => (await import("./objects/mcp.js")).mcpCommand,
   wait: async () => (await import("./objects/wait.js")).waitCommand,
   completion: async () => (await import("./completion/completion-command.js")).completionCommand,
 });

@@ -16,5 +16,6 @@ export { parseSourceDocuments } from "./parse-source-documents.js";
 export { ImportError } from "./source/import-error.js";
 export { dnsLabel } from "./source/object-names.js";
 export { type Remark, Remarks } from "./source/remarks.js";
+export { isSecretValue } from "./source/secret-values.js";
 export type { SourceFiles } from "./source/source-files.js";
 export type { WatchRule, Workload } from "./workload.js";

@@ -37,6 +37,7 @@ Run single components:
 Manage objects, on any Kubernetes API server:
   status              show the incidents, apps and latest changes of a cluster
   console             open the web console of a cluster
+  mcp                 offer status, why and plan to an AI agent (Model Context Protocol)
   import              convert compose files and Marathon apps to manifests
   apply               create or update objects from manifests
   diff                show what apply would change

@@ -1,18 +1,7 @@
 /** `sagong plan`: predicts what an apply would do to objects, pods and nodes. Changes nothing. */
-import { loadSchema } from "@sagong/api/load-schema";
 import { fieldChangeText } from "@sagong/api/patch";
-import { manifestTarget } from "@sagong/client/objects";
-import {
-  copyCluster,
-  chainChanges,
-  isComplete,
-  predictChange,
-  planManifest,
-  type PlannedChange,
-  type PlannedObject,
-} from "@sagong/insight/fork";
+import { isComplete, planManifests, type PlannedObject } from "@sagong/insight/fork";
 import { type Command, type Style, styleOf } from "@sagong/base/terminal";
-import { collectErrors } from "./choose-objects.js";
 import {
   CommandError,
   type FileFlags,
@@ -66,31 +55,16 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
   const { manifests, errors: unread } = await readManifests(flags, session.io);
   if (manifests.length === 0 && unread.length === 0)
     throw new CommandError("no objects passed to plan");
-  const schema = loadSchema();
-  const planned: PlannedChange[] = [];
-  const namespaces = new Set<string>();
-  const newNamespaces = new Set(
-    manifests.filter(({ kind }) => kind === "Namespace").map(({ object }) => object.metadata.name),
-  );
-  const failed = await collectErrors(manifests, async (manifest) => {
-    const target = manifestTarget(manifest, session);
-    const isNamespaceNew = newNamespaces.has(target.namespace);
-    planned.push(await planManifest(session, target, { schema, isNamespaceNew, earlier: planned }));
-    if (target.namespace !== undefined) namespaces.add(target.namespace);
-  });
+  const {
+    objects,
+    errors: failed,
+    predict,
+  } = await planManifests({ ...session, ...withSchedulerSettings(session, flags) }, manifests);
   const errors = [...unread, ...failed];
-  const objects = planned.map(({ change: _change, ...one }): PlannedObject => one);
   const style = styleOf(session.io);
   if (output === undefined) session.io.out(objects.map((one) => objectText(one, style)).join(""));
-  const changed = planned.filter(({ outcome }) => outcome !== "unchanged");
-  if (changed.length > 0 || output !== undefined) {
-    const outcome = await predictChange(
-      await copyCluster(
-        withSchedulerSettings(session, flags),
-        namespaces.size > 0 ? [...namespaces] : undefined,
-      ),
-      chainChanges(changed.map(({ change }) => change)),
-    );
+  if (objects.some(({ outcome }) => outcome !== "unchanged") || output !== undefined) {
+    const outcome = await predict();
     const completes = isComplete(outcome);
     const warning = completes
       ? ""

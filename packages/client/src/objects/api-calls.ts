@@ -92,60 +92,55 @@ const PATCH_TYPES = {
   apply: "application/apply-patch+yaml",
 } as const;
 
+interface CallOptions {
+  readonly onWarning: (text: string) => void;
+  readonly signal: AbortSignal;
+  /** A prefix for all paths. Default: none. */
+  readonly root?: string;
+  readonly take?: (request: RestRequest) => unknown;
+  readonly onRequest?: (request: RestRequest) => void;
+  /** Replaces each JSON response. Streams and watches do not pass through it. */
+  readonly mapResponse?: (response: unknown) => unknown;
+}
+
 export class ApiCalls {
   readonly #connection: RestConnection;
-  readonly #onWarning: (text: string) => void;
-  readonly #signal: AbortSignal;
-  readonly #root: string;
-  readonly #take: ((request: RestRequest) => unknown) | undefined;
+  readonly #options: CallOptions;
 
-  /** `root` is a prefix for all paths. Default: none. */
-  constructor(
-    connection: RestConnection,
-    options: {
-      readonly onWarning: (text: string) => void;
-      readonly signal: AbortSignal;
-      readonly root?: string;
-      readonly take?: (request: RestRequest) => unknown;
-    },
-  ) {
+  constructor(connection: RestConnection, options: CallOptions) {
     this.#connection = connection;
-    this.#root = options.root ?? "";
-    this.#take = options.take;
-    this.#onWarning = options.onWarning;
-    this.#signal = options.signal;
+    this.#options = options;
+  }
+
+  /** Returns a client for the same server in which these options are replaced. */
+  withOptions(options: Partial<CallOptions>): ApiCalls {
+    return new ApiCalls(this.#connection, { ...this.#options, ...options });
   }
 
   /** Returns a client for the same server with another path prefix. */
   withPathPrefix(root: string): ApiCalls {
-    const options = { onWarning: this.#onWarning, signal: this.#signal };
-    return new ApiCalls(this.#connection, { ...options, root });
+    return this.withOptions({ root });
   }
 
   /** The store revision whose state this client reads. Undefined if it reads the present. */
   get pastRevision(): number | undefined {
-    const [, revision] = /^\/sagong\/at\/(\d+)$/.exec(this.#root) ?? [];
+    const [, revision] = /^\/sagong\/at\/(\d+)$/.exec(this.#options.root ?? "") ?? [];
     return revision === undefined ? undefined : Number(revision);
   }
 
   /** Returns a client for the same server that drops warnings. */
   withoutWarnings(): ApiCalls {
-    const options = { onWarning: () => {}, signal: this.#signal, root: this.#root };
-    return new ApiCalls(this.#connection, options);
+    return this.withOptions({ onWarning: () => {} });
   }
 
   /** Returns a client for the same server whose requests are also cancelled by this signal. */
   withSignal(signal: AbortSignal): ApiCalls {
-    return new ApiCalls(this.#connection, {
-      onWarning: this.#onWarning,
-      signal: AbortSignal.any([this.#signal, signal]),
-      root: this.#root,
-    });
+    return this.withOptions({ signal: AbortSignal.any([this.#options.signal, signal]) });
   }
 
   /** Reports a client-side warning in the same way as a server warning. */
   warn(text: string): void {
-    this.#onWarning(text);
+    this.#options.onWarning(text);
   }
 
   get(resource: Resource, key: ObjectKey & { readonly subresource?: string }): Promise<Stored> {
@@ -250,12 +245,12 @@ export class ApiCalls {
 
   /** Opens streams to a pod. */
   openChannels(path: string, count: number): Promise<Channels> {
-    return this.#connection.connectChannels({ path, count, signal: this.#signal });
+    return this.#connection.connectChannels({ path, count, signal: this.#options.signal });
   }
 
   /** Opens a connection and upgrades it to the protocol that `headers` request. */
   upgrade(path: string, headers: Readonly<Record<string, string>>): Promise<Duplex> {
-    return this.#connection.upgrade({ path, headers, signal: this.#signal });
+    return this.#connection.upgrade({ path, headers, signal: this.#options.signal });
   }
 
   /**
@@ -263,23 +258,24 @@ export class ApiCalls {
    * the result of `take`.
    */
   divertWritesTo(take: (request: RestRequest) => unknown): ApiCalls {
-    const options = { onWarning: this.#onWarning, signal: this.#signal, root: this.#root };
-    return new ApiCalls(this.#connection, { ...options, take });
+    return this.withOptions({ take });
   }
 
   async json(request: RestRequest): Promise<unknown> {
-    if (this.#take && request.method !== "GET") return this.#take(request);
+    const { take, mapResponse = (response) => response } = this.#options;
+    if (take && request.method !== "GET") return take(request);
     const text = await readAnswer(await this.send(request), request);
-    return parseAnswer(text, request);
+    return mapResponse(parseAnswer(text, request));
   }
 
   /** Sends any request, and resolves with the body of a successful response as a stream. */
   send(request: RestRequest): Promise<IncomingMessage> {
+    this.#options.onRequest?.(request);
     return this.#connection.stream({
       ...request,
-      path: `${this.#root}${request.path}`,
-      signal: request.signal ?? this.#signal,
-      onWarning: this.#onWarning,
+      path: `${this.#options.root ?? ""}${request.path}`,
+      signal: request.signal ?? this.#options.signal,
+      onWarning: this.#options.onWarning,
     });
   }
 

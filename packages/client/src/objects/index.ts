@@ -62,9 +62,11 @@ export {
   type RolloutStatus,
   statefulSetStatus,
 } from "./rollout-status.js";
+export { refusedRequestIndex, sendTransaction } from "./send-transaction.js";
 export { splitLines } from "./split-lines.js";
 export { findColleagueChanges } from "./undo/find-colleague-changes.js";
 export { planUndoSince } from "./undo/plan-undo-since.js";
+export { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./undo/rebase-on-status.js";
 export { restoreJob } from "./undo/restore-job.js";
 export { undoContents } from "./undo/undo-contents.js";
 export { planUndo, undo, type UndoPlan } from "./undo/undo-object.js";

@@ -6,5 +6,5 @@ export {
   styleCommand,
   withOwnNamespace,
 } from "./explanation-text.js";
-export { maskSecrets } from "./mask-secrets.js";
+export { createSecretMask, maskSecrets } from "./mask-secrets.js";
 export { styleState, styleStatusWord } from "./style-state.js";

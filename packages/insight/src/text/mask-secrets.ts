@@ -8,13 +8,23 @@ const PARTS = [/[^\r\n]+/g, /[^\s:@/=&?,;"'\\]{8,}/g, /(?<==)[^\s&;"']+/g, /(?<=
 const PREFIX_LENGTH = 12;
 
 export function maskSecrets(text: string, values: readonly string[]): string {
+  return createSecretMask(values)(text);
+}
+
+/** Prepares the values once, for many texts. */
+export function createSecretMask(values: readonly string[]): (text: string) => string {
   const parts = values
     .flatMap((value) => PARTS.flatMap((form) => value.match(form) ?? []))
     .map((part) => part.trim())
     .filter((part) => part.length >= VALUE_LENGTH_MIN);
+  const unique = new Set(parts);
+  return (text) => maskParts(text, unique);
+}
+
+function maskParts(text: string, parts: ReadonlySet<string>): string {
   // All parts are searched in the original, because they may overlap.
   const masked = text.split("");
-  for (const part of new Set(parts)) {
+  for (const part of parts) {
     const prefix = part.slice(0, PREFIX_LENGTH);
     for (let at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at))
       for (let i = 0; i < part.length && text[at] === part[i]; i++) masked[at++] = "\0";

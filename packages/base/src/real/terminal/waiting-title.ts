@@ -51,6 +51,7 @@ const TITLES: ReadonlyMap<string, string | false> = new Map(
     "kv snapshot save": "Saving the snapshot",
     "kv watch": false,
     logs: false,
+    mcp: false,
     "node remove": "Removing the machine",
     operator: "Writing the manifests",
     plan: "Planning",

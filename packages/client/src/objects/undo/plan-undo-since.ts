@@ -17,17 +17,11 @@ import { creationRank } from "./deleted-contents.js";
 import { DataLossFinder } from "./find-data-loss.js";
 import { keepFixedFields } from "./keep-fixed-fields.js";
 import { checkHelmRecord, findReasonsToLeave } from "./left-objects.js";
-import { type Incident, readIncident } from "./read-incident.js";
+import { type Incident, type IncidentOptions, readIncident } from "./read-incident.js";
 import { restoreFields } from "./restore-fields.js";
 import { findExistingOwners, restoreObject } from "./restore-object.js";
 import { type RevertedObject, revertChanges } from "./revert-changes.js";
-import type {
-  UndoRemark,
-  UndoSinceOptions,
-  UndoSincePlan,
-  UndoStep,
-  UndoSubject,
-} from "./undo-since-types.js";
+import type { UndoRemark, UndoSincePlan, UndoStep, UndoSubject } from "./undo-since-types.js";
 
 interface Target extends UndoSubject, RevertedObject {
   readonly resource: Resource;
@@ -37,7 +31,7 @@ interface Target extends UndoSubject, RevertedObject {
 /** Rejects with `ObjectError` or `ApiError` if no plan is possible. */
 export async function planUndoSince(
   session: ObjectSession,
-  options: UndoSinceOptions,
+  options: IncidentOptions,
 ): Promise<UndoSincePlan> {
   const incident = await readIncident(session, options);
   const { targets, notes: left } = await findTargets(session, incident, options.except ?? []);

@@ -22,6 +22,13 @@ export interface Incident {
   readonly notes: readonly string[];
 }
 
+export interface IncidentOptions extends UndoSinceOptions {
+  /** Selects the changes of one store revision, instead of those of a user. */
+  readonly revision?: number | undefined;
+  /** Revisions that are no conflict, such as a later change and its undo. */
+  readonly ignoredRevisions?: readonly number[] | undefined;
+}
+
 const MAX_CHANGES = 5_000;
 /** An API server learns the authors of another one's writes within 15 seconds. */
 const AUTHORS_WAIT_MS = 17_000;
@@ -30,7 +37,7 @@ const AUTHORS_POLL_MS = 1_000;
 /** Rejects with `ObjectError` if there are too many changes. */
 export async function readIncident(
   session: ObjectSession,
-  options: UndoSinceOptions,
+  options: IncidentOptions,
 ): Promise<Incident> {
   // An empty text would select everything.
   if (!options.since || options.by === "" || options.namespace === "")
@@ -41,10 +48,15 @@ export async function readIncident(
       `nothing was changed: there are too many changes since then (an undo reads at most ${MAX_CHANGES}): choose a later time, or one namespace`,
     );
   }
-  const isUndone = ({ user }: RecentChange): boolean =>
-    user !== undefined && user === (options.by ?? user);
+  const isUndone = ({ user, revision }: RecentChange): boolean =>
+    options.revision === undefined
+      ? user !== undefined && user === (options.by ?? user)
+      : revision === options.revision;
   const own = changes.filter(isUndone);
-  const unknown = changes.filter(({ user }) => user === undefined).length;
+  const others = changes.filter(
+    (one) => !isUndone(one) && !options.ignoredRevisions?.includes(one.revision),
+  );
+  const unknown = others.filter(({ user }) => user === undefined).length;
   const notes = [
     ...(gap === undefined ? [] : [`earlier changes are not known: ${gap}`]),
     ...(unknown > 0 ? [`not undone: ${formatCount(unknown, "change")} of unknown authors`] : []),
@@ -55,7 +67,7 @@ export async function readIncident(
     undone.push(await withSecretValues(session, change), ...contents.undone);
     notes.push(...contents.notes);
   }
-  return { count: own.length, undone, others: changes.filter((one) => !isUndone(one)), notes };
+  return { count: own.length, undone, others, notes };
 }
 
 /** Waits for the authors of the changes that are unknown at first. */

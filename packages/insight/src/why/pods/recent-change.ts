@@ -138,7 +138,7 @@ function describeSuspect(
   }: FailureTimes & { readonly suspect: SuspectedChange },
 ): Answer {
   const { about, change, correction } = suspect;
-  const text = changeText(change, beforeText(sinceMs - change.ms));
+  const text = changeText(facts, change, beforeText(sinceMs - change.ms));
   if (!correction || correction.ms < triedMs)
     return problemAnswer(about, text, undoHelp(facts, suspect));
   const since = agoText(facts.nowMs - correction.ms);
@@ -208,7 +208,7 @@ export function rolloutChange(facts: Facts, deployment: Stored<Deployment>): Ans
   if (!suspect) return undefined;
   const { about, change } = suspect;
   const effect = isByConfiguration ? `; ${RESTART_ON_CHANGE} then began the rollout` : "";
-  const text = changeText(change, agoText(facts.nowMs - change.ms)) + effect;
+  const text = changeText(facts, change, agoText(facts.nowMs - change.ms)) + effect;
   return problemAnswer(about, text, { ...undoHelp(facts, suspect), isGuess: true });
 }
 
@@ -241,12 +241,13 @@ export function latestChange(facts: Facts, object: SuspectedObject): Answer | un
   if (change.what === "created")
     return problemAnswer(about, `was created ${when} by ${change.author}`);
   const suspect = { ...object, change, isLast: true };
-  return problemAnswer(about, changeText(change, when), undoHelp(facts, suspect));
+  return problemAnswer(about, changeText(facts, change, when), undoHelp(facts, suspect));
 }
 
-function changeText({ source, author, fields }: PastChange, when: string): string {
+/** A plan quotes no earlier values: `sagong mcp` could not recognize pieces of credentials in it. */
+function changeText(facts: Facts, { source, author, fields }: PastChange, when: string): string {
   const list = formatList(
-    fields.map((one) => (one.isHidden ? one.field : fieldChangeText(one))),
+    fields.map((one) => (one.isHidden || facts.isPrediction ? one.field : fieldChangeText(one))),
     MAX_FIELDS,
   );
   return source === "managedFields"
