@@ -33,6 +33,13 @@ export {
 export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./process-metrics.js";
 // Requests to other machines
 export { CONNECT_OPTIONS } from "./outgoing/connect-options.js";
-export { OutgoingAgent } from "./outgoing/outgoing-agent.js";
+export { openProxyTunnel } from "./outgoing/open-proxy-tunnel.js";
+export { failConnection, OutgoingAgent } from "./outgoing/outgoing-agent.js";
 export { OutgoingSettings, outgoingSettings } from "./outgoing/outgoing-settings.js";
+export {
+  addressOf,
+  createProxySelector,
+  type Environment,
+  parseProxyUrl,
+} from "./outgoing/proxy-choice.js";
 export type { ParentChannel } from "./parent-channel.js";

@@ -3,7 +3,12 @@
  * proxies. They are read when the first request needs them.
  */
 import { type ConnectionOptions, createSecureContext, type SecureContext } from "node:tls";
-import { type Environment, createProxySelector, type ProxyChoice } from "./proxy-choice.js";
+import {
+  type Environment,
+  createProxySelector,
+  isSocksProxy,
+  type ProxyChoice,
+} from "./proxy-choice.js";
 import { readAuthorities } from "./system-authorities.js";
 
 /** The options that decide which servers are trusted. */
@@ -54,6 +59,8 @@ export class OutgoingSettings {
   /** Returns the address and path for a request to an `http://` URL. Requests with TLS need an `OutgoingAgent`. */
   plainHttpTarget(url: URL): PlainHttpTarget {
     const proxy = this.proxyFor(url);
+    if (proxy && isSocksProxy(proxy))
+      throw new Error(`HTTP_PROXY is the SOCKS proxy ${proxy.host}, expected an HTTP proxy`);
     const { hostname, port } = proxy ?? url;
     return {
       hostname: hostname.replace(/^\[|\]$/g, ""),

@@ -34,9 +34,11 @@ describe("createProxySelector()", () => {
     expect(used).toEqual(others);
   });
 
-  it("rejects a value that is not an HTTP proxy", () => {
-    expect(() => createProxySelector({ HTTPS_PROXY: "socks5://x" })).toThrow(
-      'HTTPS_PROXY is "socks5://x", expected the address of an HTTP proxy such as http://proxy:3128',
+  it("rejects an invalid proxy only when a request needs it, and hides its password", () => {
+    const env = { HTTPS_PROXY: "ftp://ann:secret@x", NO_PROXY: "10.0.0.0/99" };
+    expect(hostOf("https://127.0.0.1", env)).toBeUndefined();
+    expect(() => hostOf("https://x.io", env)).toThrow(
+      'HTTPS_PROXY is "ftp://***@x", expected a URL with http://, https:// or socks5://',
     );
   });
 });

@@ -11,32 +11,47 @@ export type ProxyChoice = (url: URL) => URL | undefined;
 /** Whether `NO_PROXY` excludes a host (lower case, without brackets) and port. */
 type Exclusion = (host: string, port: string) => boolean;
 
-const PORTS: Readonly<Record<string, string>> = { "http:": "80", "https:": "443" };
+export interface HostAddress {
+  /** An IPv6 address has no brackets. */
+  readonly host: string;
+  readonly port: number;
+}
 
-/** Throws if a variable is not a valid proxy address. */
+const PORTS: Readonly<Record<string, number>> = {
+  "http:": 80,
+  "https:": 443,
+  "socks5:": 1080,
+  "socks5h:": 1080,
+};
+
+/** The choice throws if the variable that a request needs is not a valid proxy address. */
 export function createProxySelector(env: Environment): ProxyChoice {
   const value = (name: string): string => env[name] || env[name.toLowerCase()] || "";
-  const proxies: Readonly<Record<string, URL | undefined>> = {
-    "http:": proxyUrl("HTTP_PROXY", value("HTTP_PROXY")),
-    "https:": proxyUrl("HTTPS_PROXY", value("HTTPS_PROXY")),
-  };
   const exclusions = value("NO_PROXY").toLowerCase().split(",").map(parseExclusion);
-  return ({ protocol, hostname, port }) => {
-    const host = hostname.toLowerCase().replace(/^\[|\]$/g, "");
-    if (isLocalHost(host)) return undefined;
-    const isExcluded = exclusions.some((one) => one(host, port || (PORTS[protocol] ?? "")));
-    return isExcluded ? undefined : proxies[protocol];
+  return (url) => {
+    const { host, port } = addressOf(url);
+    if (isLocalHost(host) || exclusions.some((one) => one(host, String(port)))) return undefined;
+    const name = url.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
+    const text = value(name);
+    if (text === "") return undefined;
+    return parseProxyUrl(name, text.includes("://") ? text : `http://${text}`);
   };
 }
 
-function proxyUrl(name: string, text: string): URL | undefined {
-  if (text === "") return undefined;
-  const full = /^[a-z\d+.-]+:\/\//i.test(text) ? text : `http://${text}`;
-  const url = URL.canParse(full) ? new URL(full) : undefined;
-  if (url && /^https?:$/.test(url.protocol)) return url;
-  throw new Error(
-    `${name} is ${JSON.stringify(text)}, expected the address of an HTTP proxy such as http://proxy:3128`,
-  );
+/** `name` is the variable or field, for the error. */
+export function parseProxyUrl(name: string, text: string): URL {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url?.hostname && url.protocol in PORTS) return url;
+  const shown = JSON.stringify(text.replace(/^(\w+:\/\/)?.*@/s, "$1***@"));
+  throw new Error(`${name} is ${shown}, expected a URL with http://, https:// or socks5://`);
+}
+
+export function isSocksProxy({ protocol }: URL): boolean {
+  return protocol.startsWith("socks");
+}
+
+export function addressOf({ hostname, port, protocol }: URL): HostAddress {
+  return { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || PORTS[protocol]) };
 }
 
 /** Requests to this machine never use a proxy. */
@@ -63,6 +78,7 @@ function parseExclusion(entry: string): Exclusion {
 
 function subnetExclusion(network: string, bits: number): Exclusion {
   const family = (address: string): "ipv4" | "ipv6" => (isIP(address) === 4 ? "ipv4" : "ipv6");
+  if (bits > (isIP(network) === 4 ? 32 : 128)) return () => false; // Go also ignores such an entry.
   const block = new BlockList();
   block.addSubnet(network, bits, family(network));
   return (host) => isIP(host) !== 0 && block.check(host, family(host));

@@ -27,6 +27,7 @@ export {
   EXIT_USAGE,
   type Io,
 } from "./io.js";
+export { isTerminalFree } from "./is-terminal-free.js";
 export { isInstalled, waitForExit } from "./other-programs.js";
 export { printBug, printError, printHint } from "./print-error.js";
 export { processOutput } from "./process-output.js";
