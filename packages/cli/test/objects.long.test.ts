@@ -2,10 +2,12 @@
  * Commands about objects with a real API server over HTTPS: their outputs and exit codes. All tests
  * share one cluster, and each has its own namespace.
  */
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CONFIG_MAPS, DEPLOYMENTS, PODS } from "@sagong/api";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { typeCommand } from "@sagong/base/testing";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import { deleteCommand } from "../src/objects/delete.js";
 import { describeCommand } from "../src/objects/describe.js";
@@ -148,6 +150,20 @@ describe("sagong apply", () => {
     );
     expect(await run(applyCommand, "--nonsense")).toMatchObject({ code: 2 });
   });
+});
+
+it("a command that writes names its context, if the kubeconfig has several", async () => {
+  const dir = mkdtempSync(`${tmpdir()}/sagong-contexts-`);
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  writeFileSync(`${dir}/other`, "contexts: [{name: other}]");
+  const args = ["configmap", "absent", "--ignore-not-found"];
+  const type = (command: typeof getCommand, KUBECONFIG: string) =>
+    typeCommand(command, args, new AbortController().signal, { KUBECONFIG });
+  const both = `${cluster.kubeconfig}:${dir}/other`;
+  const silent = { code: 0, out: "", err: "" };
+  expect(await type(deleteCommand, both)).toEqual({ ...silent, err: 'Using context "sagong"\n' });
+  expect(await type(deleteCommand, cluster.kubeconfig)).toEqual(silent);
+  expect(await type(getCommand, both)).toEqual(silent);
 });
 
 describe("sagong get", () => {

@@ -1,7 +1,6 @@
 /**
  * Creates an `ObjectClient` from a kubeconfig. Used by components that run in their own process.
  */
-import { readFileSync } from "node:fs";
 import { controllerUser } from "@sagong/api/access";
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import { withClientMetrics } from "./client-metrics.js";
@@ -46,15 +45,16 @@ export function connectWithKubeconfig(
   path: string,
   { clock, context, metrics: registry }: ConnectOptions,
 ): ConnectedClient {
-  const load = (): Kubeconfig =>
-    loadKubeconfig({ path, context, readFile: (file) => readFileSync(file, "utf8") });
+  const load = (): Kubeconfig => loadKubeconfig({ path, context });
   const config = load();
   const { objectServer: endpoint, caData: ca, certData: cert, keyData: key } = config;
   const current = cert && key ? currentCertificate(path, { ca, cert, key }, load) : undefined;
   const measured = (client: ObjectClient): ObjectClient =>
     registry ? withClientMetrics(client, { clock, registry, server: config.server }) : client;
   if (!endpoint || !ca || !cert || !key) {
-    const client = new RestObjectClient(new RestConnection(config, current));
+    const client = new RestObjectClient(
+      new RestConnection(config, { currentCertificate: current }),
+    );
     return { client: measured(client), clientFor: undefined, config, currentCertificate: current };
   }
   const client = createGrpcObjectClient({ endpoint, tls: { ca, cert, key, current } }, { clock });

@@ -1,5 +1,5 @@
 /** Objects as JSON, YAML and protobuf. */
-export { decodeBase64, encodeBase64 } from "./base64.js";
+export { decodeBase64, encodeBase64, isBase64 } from "./base64.js";
 export { type CheckedTree, checkFields, type FieldCheck, FieldTypeError } from "./check-fields.js";
 export {
   checkJsonBytes,

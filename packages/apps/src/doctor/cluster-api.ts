@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/extensions";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
-import { findKubeconfig, RestConnection } from "@sagong/client/rest";
+import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
 
 /** Timeout of a pod check request. Longer than the node's own timeout for the check. */
@@ -16,7 +16,7 @@ export async function readFromCluster(
 ): Promise<unknown> {
   const kubeconfig = join(dataDir, "kubeconfig");
   const connection = new RestConnection(
-    findKubeconfig({ kubeconfig, context: KUBECONFIG_CONTEXT, env: {} }),
+    loadKubeconfig({ path: kubeconfig, context: KUBECONFIG_CONTEXT, isUntrusted: true }),
   );
   const late = new AbortController();
   const limit = clock.schedule(limitMs, () => late.abort());

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
-import { findKubeconfig } from "@sagong/client/rest";
+import { loadKubeconfig } from "@sagong/client/rest";
 import { findNftablesProblem } from "@sagong/network/proxy";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import {
@@ -68,7 +68,11 @@ async function waitForClusterAccess({ signal }: Io): Promise<ClusterAccess> {
   const members = recordedMembers(INNER_DATA_DIR) ?? 1;
   const layout = containerLayout({ dataDir: INNER_DATA_DIR, members, portOffset: 0 });
   const { kubeconfig, storePkiDir } = layout;
-  const config = findKubeconfig({ kubeconfig, context: KUBECONFIG_CONTEXT, env: {} });
+  const config = loadKubeconfig({
+    path: kubeconfig,
+    context: KUBECONFIG_CONTEXT,
+    isUntrusted: true,
+  });
   const { caData: ca = "", certData: cert = "", keyData: key = "" } = config;
   const storeFiles = Object.fromEntries(
     STORE_FILES.map((name) => [name, readFileSync(join(storePkiDir, name), "utf8")]),

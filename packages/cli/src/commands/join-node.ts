@@ -135,7 +135,7 @@ async function startNode(
   const { url } = balancer;
   const connection = new RestConnection(
     { ...node.config, server: url, tlsServerName: SERVER_NAME },
-    current,
+    { currentCertificate: current },
   );
   const client = new RestObjectClient(connection);
   const parts: RunningDaemon[] = [balancer, client];

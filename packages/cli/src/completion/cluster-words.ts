@@ -67,7 +67,7 @@ async function withSession(
   const context = place.flags.get("--context")?.at(-1);
   const config = findKubeconfig({ kubeconfig: typedKubeconfig(place, io), context, env: io.env });
   if (config.sshServers) return []; // ssh may ask questions, which a completion cannot show.
-  const connection = new RestConnection(config);
+  const connection = new RestConnection(config, { isQuiet: true });
   const signal = AbortSignal.any([io.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   const namespace = place.flags.get("--namespace")?.at(-1);
   try {

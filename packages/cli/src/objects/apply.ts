@@ -56,6 +56,7 @@ const SERVER_SIDE_MANAGER = "kubectl";
 
 export const applyCommand: Command = objectCommand<ApplyFlags>({
   name: "apply",
+  writes: true,
   description:
     "Create or update objects from manifests. Fields that were removed from a manifest are removed from its object.",
   usage: "-f FILE [flags]",

@@ -25,6 +25,7 @@ interface CopyLocation {
 
 export const cpCommand: Command = objectCommand<CpFlags>({
   name: "cp",
+  writes: true,
   description: "Copy files and folders to or from a container. The container must have tar.",
   usage: "SOURCE DESTINATION [-c CONTAINER]   (one of them [NAMESPACE/]POD:PATH)",
   examples: ["sagong cp ./site web-1:srv/site", "sagong cp web-1:data/dump.sql dump.sql -c db"],

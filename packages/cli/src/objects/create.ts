@@ -122,6 +122,7 @@ function createOne(generator: Generator, args: readonly string[], io: Io): Promi
   const command = end < 0 ? [] : args.slice(end + 1);
   const run = objectCommand<CreateFlags>({
     name: `create ${generator.name}`,
+    writes: true,
     optionals: { "--dry-run": "client" },
     description: `Create ${generator.about}.`,
     usage: `NAME ${generator.usage} [flags]`,
@@ -155,6 +156,7 @@ async function readObject(session: Session, target: string): Promise<KubeObject>
 
 const createFromFiles: Command = objectCommand<CreateFlags & FileFlags>({
   name: "create",
+  writes: true,
   optionals: { "--dry-run": "client" },
   description: "Create the objects of manifests. Fails for objects that already exist.",
   usage: "-f FILE [flags]",

@@ -49,6 +49,7 @@ const CASCADES: Readonly<Record<string, string>> = {
 
 export const deleteCommand: Command = objectCommand<DeleteFlags>({
   name: "delete",
+  writes: true,
   description: "Delete objects, and wait until they no longer exist.",
   usage: "(TYPE NAME… | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) [flags]",
   examples: [

@@ -27,6 +27,7 @@ interface EditFlags extends SelectionFlags {
 
 export const editCommand: Command = objectCommand<EditFlags>({
   name: "edit",
+  writes: true,
   description: "Change objects in your editor: $KUBE_EDITOR, $EDITOR or vi.",
   usage: "(TYPE NAME… | TYPE/NAME… | -f FILE) [flags]",
   examples: ["sagong edit deployment web", 'KUBE_EDITOR="code --wait" sagong edit service/web'],

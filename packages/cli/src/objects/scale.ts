@@ -30,6 +30,7 @@ interface ScaleFlags extends SelectionFlags {
 
 export const scaleCommand: Command = objectCommand<ScaleFlags>({
   name: "scale",
+  writes: true,
   description: "Set the number of replicas of a deployment, replica set or stateful set.",
   usage: "(TYPE NAME | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) --replicas=N [flags]",
   examples: [

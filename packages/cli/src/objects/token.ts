@@ -44,6 +44,7 @@ const FORM = "abcdef.0123456789abcdef";
 
 const createToken: Command = objectCommand<CreateFlags>({
   name: "token create",
+  writes: true,
   description: "Create a token with which machines join the cluster, and print it.",
   usage: "[TOKEN] [flags]",
   examples: [
@@ -154,6 +155,7 @@ function rowOf(secret: Secret, nowMs: number): readonly string[] {
 
 const deleteToken: Command = objectCommand({
   name: "token delete",
+  writes: true,
   description:
     "Delete tokens, so that no more machines can join with them. Nodes that have joined are not affected.",
   usage: "TOKEN-ID… [flags]",

@@ -38,6 +38,7 @@ interface UndoFlags extends IncidentFlags {
 
 export const undoCommand: Command = objectCommand<UndoFlags>({
   name: "undo",
+  writes: true,
   description:
     "Restore an object to its state before its last change, or at an earlier time. A deleted object is created again, and a deleted namespace with its objects. With --since, take back all changes since a time, with a plan first and as one change.",
   usage: "TYPE/NAME [--to REVISION | --at WHEN] | --since WHEN [--by USER] [flags]",

@@ -25,6 +25,7 @@ import {
   errorLine,
   ExitCodeError,
   openSession,
+  printContext,
   type Session,
   withImpersonation,
 } from "@sagong/client/session";
@@ -44,6 +45,8 @@ export interface ObjectCommand<F> {
   readonly optionals?: Readonly<Record<string, string>>;
   /** Whether the command only reads, and can also show a past state. */
   readonly hasPast?: boolean;
+  /** Whether the command changes the cluster. It then names its context. */
+  readonly writes?: boolean;
   /** Exit code after an error. Default: 1. */
   readonly failureCode?: number;
   /** Checks the command line before the client connects. */
@@ -146,8 +149,9 @@ async function connectAndRun<F>(
   words: readonly string[],
   { flags, io }: { readonly flags: F & ConnectionFlags; readonly io: Io },
 ): Promise<number> {
-  const { kubeconfig, context } = flags;
-  const config = withImpersonation(findKubeconfig({ kubeconfig, context, env: io.env }), flags);
+  const { kubeconfig, context, as } = flags;
+  const config = withImpersonation(findKubeconfig({ kubeconfig, context, as, env: io.env }), flags);
+  if (command.writes) printContext(config, io);
   if (!config.sshServers) return runInSession(command, words, { config, flags, io });
   const { openApiTunnel } = await import("@sagong/apps/servers"); // Most clusters need no ssh.
   const { ssh, access } = await openApiTunnel(config, io);
@@ -170,7 +174,7 @@ async function runInSession<F>(
   }: { readonly config: Kubeconfig; readonly flags: F & ConnectionFlags; readonly io: Io },
 ): Promise<number> {
   const limit = startDeadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
-  const connection = new RestConnection(config);
+  const connection = new RestConnection(config, { statusLine: io.statusLine });
   try {
     const session = await openSession(connection, config, {
       io,

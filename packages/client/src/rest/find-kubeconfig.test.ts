@@ -5,13 +5,15 @@ import { findKubeconfig } from "./find-kubeconfig.js";
 
 const startFolder = process.cwd();
 let home: string;
-const config = (name: string, user: object = { token: "t" }): string =>
+const config = (name: string, user: object = { token: "t" }, cluster: object = {}): string =>
   JSON.stringify({
     "current-context": name,
     contexts: [{ name, context: { cluster: name, user: name } }],
-    clusters: [{ name, cluster: { server: `https://${name}` } }],
+    clusters: [{ name, cluster: { server: `https://${name}`, ...cluster } }],
     users: [{ name, user }],
   });
+
+const SSH = { extensions: [{ name: "sagong.dev/ssh", extension: { servers: ["a"] } }] };
 
 beforeAll(() => {
   home = mkdtempSync(`${tmpdir()}/sagong-home-`);
@@ -49,7 +51,7 @@ describe("findKubeconfig()", () => {
   it("fails when the current context is unusable, although a later file is usable", () => {
     writeFileSync("cloud", config("cloud", { exec: { command: "sign-in" } }));
     expect(() => serverOf({ KUBECONFIG: "cloud:a" })).toThrow(
-      'kubeconfig cloud: user of context "cloud" signs in by exec',
+      'kubeconfig cloud: context "cloud": exec.apiVersion is ""',
     );
     expect(serverOf({ KUBECONFIG: "a:cloud" })).toBe("https://a");
   });
@@ -72,6 +74,32 @@ describe("findKubeconfig()", () => {
     onTestFinished(() => rmSync(".sagong", { recursive: true }));
     symlinkSync("kubeconfig", ".sagong/kubeconfig"); // Unlike missing permissions, a loop also stops root.
     expect(() => serverOf({})).toThrow("Cannot use kubeconfig .sagong/kubeconfig: ELOOP");
+  });
+
+  it.each([
+    ["exec", { exec: { apiVersion: "client.authentication.k8s.io/v1beta1", command: "a" } }, {}],
+    ["tokenFile", { tokenFile: "token" }, {}],
+    ["proxy-url", {}, { "proxy-url": "http://proxy" }],
+    ["sagong.dev/ssh", {}, SSH],
+  ])("accepts %s in this folder's file only if the user names the file", (field, user, cluster) => {
+    mkdirSync(".sagong");
+    onTestFinished(() => rmSync(".sagong", { recursive: true }));
+    writeFileSync(".sagong/kubeconfig", config("cloned", user, cluster));
+    expect(() => serverOf({})).toThrow(`context "cloned" has ${field}, which is allowed only`);
+    expect(serverOf({ kubeconfig: ".sagong/kubeconfig" })).toBe("https://cloned");
+    expect(serverOf({ KUBECONFIG: ".sagong/kubeconfig" })).toBe("https://cloned");
+  });
+
+  it("uses HTTPS_PROXY, except for loopback and ssh tunnels", () => {
+    writeFileSync("local", config("localhost"));
+    writeFileSync("closed", config("closed", {}, SSH));
+    const choice = { context: undefined, env: { HTTPS_PROXY: "proxy:3128" } };
+    const proxyOf = (kubeconfig: string) => findKubeconfig({ ...choice, kubeconfig }).proxyUrl;
+    expect(["a", "local", "closed"].map(proxyOf)).toEqual([
+      "http://proxy:3128/",
+      undefined,
+      undefined,
+    ]);
   });
 
   it("falls back to the pod's service account, and reads its token per request", () => {

@@ -21,7 +21,7 @@ export function inClusterConfig(
   return {
     server: apiServerUrl(host, port),
     objectServer: undefined,
-    namespace: read("namespace")?.trim() || "default",
+    namespace: env["POD_NAMESPACE"] || read("namespace")?.trim() || "default",
     caData: read("ca.crt"),
     skipTlsVerify: false,
     certData: undefined,

@@ -8,7 +8,8 @@ export {
   headerValues,
 } from "./header-values.js";
 export { apiServerUrl } from "./in-cluster-config.js";
-export { type Kubeconfig, KubeconfigError, loadKubeconfig } from "./kubeconfig.js";
+export { type Kubeconfig, loadKubeconfig } from "./kubeconfig.js";
+export { KubeconfigError } from "./merge-kubeconfigs.js";
 export { RestConnection, type RestRequest } from "./rest-connection.js";
 export { RestObjectClient } from "./rest-object-client.js";
 export { queryText, type ResourcePath, resourcePath } from "./rest-path.js";

@@ -22,8 +22,9 @@ it("reads the impersonated user, and disables the object service when impersonat
 
 it.each([
   ["{as-groups: [dev]}", "expect a user in `as`"],
-  ["{as: ada, as-groups: dev}", "as-groups: expected a list of texts"],
-  ["{as: ada, as-user-extra: {team: a}}", "as-user-extra: expected lists of texts by their keys"],
+  ["{as: ada, as-groups: dev}", "users[0].user.as-groups: expected a list"],
+  ["{as: ada, as-user-extra: {team: a}}", "as-user-extra.team: expected a list"],
+  ["{exec: {command: sign-in}}", "signs in by exec: expected a client certificate or a token"],
 ])("refuses %s", (user, sentence) => {
   expect(() => loadKubeconfig({ path: "k", readFile: read(user) })).toThrow(sentence);
 });

@@ -2,10 +2,14 @@
  * Reads the parts of a kubeconfig that a connection needs. Pure except for `readFile`. Relative
  * paths in a file refer to that file's folder.
  */
+import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { User } from "@sagong/api";
-import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText, isRecord } from "@sagong/base";
+import { parseProxyUrl } from "@sagong/base/real";
+import { chooseContext, type ChosenContext, extensionOf, usesTls } from "./choose-context.js";
+import type { ExecConfig } from "./exec-config.js";
+import { type Entry, kubeconfigError, mergeKubeconfigs } from "./merge-kubeconfigs.js";
 
 /**
  * Name of the extension in a cluster entry that contains the address of the gRPC object service.
@@ -18,7 +22,11 @@ export const SSH_EXTENSION = "sagong.dev/ssh";
 export interface Kubeconfig {
   /** Path of the file that names the server. */
   readonly path?: string;
+  /** Name of the chosen context, if the files have several. */
+  readonly contextAmongSeveral?: string | undefined;
   readonly server: string;
+  /** The proxy for all connections. Undefined: they are direct, whatever the environment says. */
+  readonly proxyUrl?: string | undefined;
   /** URL of the gRPC object service. Undefined if the file does not name one, for example for other API servers. */
   readonly objectServer: string | undefined;
   /** Destinations of ssh, if the server's port is closed. They are not validated yet. */
@@ -33,192 +41,148 @@ export interface Kubeconfig {
   readonly token: string | undefined;
   /** Absolute path. The file is read for each request, because its token is replaced from time to time. */
   readonly tokenFile?: string | undefined;
+  /** `username:password`. */
+  readonly basicAuth?: string | undefined;
+  /** The program that signs in. Only `findKubeconfig` sets it. */
+  readonly exec?: ExecConfig | undefined;
   /** User to impersonate. */
   readonly impersonated?: User | undefined;
 }
 
-/** An invalid kubeconfig. The message names the file, the field and the expected value. */
-export class KubeconfigError extends Error {
-  override readonly name: string = "KubeconfigError";
-}
-
 export interface KubeconfigSource {
   readonly path: string;
-  readonly readFile: (path: string) => string;
+  /** Default: reads from the disk. */
+  readonly readFile?: (path: string) => string;
   /** Context name. Default: the file's current context. */
   readonly context?: string | undefined;
-}
-
-/** Throws `KubeconfigError`. */
-export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
-  return loadMergedKubeconfig([source.path], source);
+  /**
+   * Whether somebody else may have written the file: a server, or the author of a cloned project.
+   * Such a file must not start ssh, choose a proxy, or send a local file as its token.
+   */
+  readonly isUntrusted?: boolean;
 }
 
 /**
- * Merges files by kubectl's rules. The first `current-context` counts. Each context, cluster and
- * user comes whole from the first file that has its name. Throws `KubeconfigError`.
+ * Reads the file of a component, a webhook or a data folder. It never leads to the start of a
+ * program by `exec`, and ignores the environment. Throws `KubeconfigError`.
  */
-export function loadMergedKubeconfig(
-  paths: readonly string[],
-  { readFile, context: chosen }: Omit<KubeconfigSource, "path">,
+export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
+  const { path, context, readFile = readTextFile, isUntrusted = false } = source;
+  const chosen = chooseContext(mergeKubeconfigs([path], readFile), context);
+  const { name, cluster, user } = chosen;
+  const powers = {
+    exec: user.exec,
+    tokenFile: user.tokenFile,
+    "proxy-url": cluster["proxy-url"],
+    [SSH_EXTENSION]: extensionOf(cluster, SSH_EXTENSION),
+  };
+  const [power] = Object.entries(powers).find(([, value]) => value) ?? [];
+  if (isUntrusted && power)
+    throw kubeconfigError(
+      source,
+      `context "${name}" has ${power}, which is allowed only in ~/.kube/config, or in a file that you name with --kubeconfig or $KUBECONFIG`,
+    );
+  if (user.exec)
+    throw kubeconfigError(
+      source,
+      `user of context "${name}" signs in by exec: expected a client certificate or a token`,
+    );
+  return resolveContext(chosen, readFile);
+}
+
+export function readTextFile(path: string): string {
+  return readFileSync(path, "utf8");
+}
+
+/** Resolves everything but `exec`. Throws `KubeconfigError`. */
+export function resolveContext(
+  chosen: ChosenContext,
+  readFile: (path: string) => string,
 ): Kubeconfig {
-  const files = paths.map((path) => parseFile({ path, readFile }));
-  const contextName = chosen ?? files.map((file) => nameIn(file, "current-context")).find(Boolean);
-  if (!contextName) throw mergeError(files, "current-context is not set");
-  const context = findNamedEntry(files, "context", contextName);
-  const { source: clusterSource, fields: cluster } = findNamedEntry(
-    files,
-    "cluster",
-    nameIn(context, "cluster"),
-  );
-  const { source: userSource, fields: user } = findNamedEntry(
-    files,
-    "user",
-    nameIn(context, "user"),
-  );
-  const server = nonEmptyString(cluster["server"]);
-  if (!server)
-    throw kubeconfigError(clusterSource, `cluster of context "${contextName}" has no server`);
-  for (const unsupported of ["exec", "auth-provider"]) {
-    if (user[unsupported] !== undefined) {
-      throw kubeconfigError(
-        userSource,
-        `user of context "${contextName}" signs in by ${unsupported}: expected a client certificate or a token`,
-      );
+  const { server, cluster, user, namespace = "default" } = chosen;
+  /** The value of `FIELD-data`, or the content of the file that `FIELD` names. */
+  const dataOf = (
+    entry: Entry<"cluster"> & Entry<"user">,
+    field: "certificate-authority" | "client-certificate" | "client-key",
+  ): string | undefined => {
+    const data = entry[`${field}-data`];
+    if (data) return Buffer.from(data, "base64").toString("utf8");
+    const path = pathOf(entry, entry[field]);
+    try {
+      return path && readFile(path);
+    } catch (error) {
+      throw kubeconfigError(entry, `${field}: ${errorText(error)}`);
     }
-  }
-  const impersonated = impersonatedUserOf(userSource, user);
+  };
+  const impersonated = impersonatedUserOf(user);
+  const proxyUrl = proxyUrlOf(cluster);
+  const certData = dataOf(user, "client-certificate");
+  const providerToken = usesTls(server) ? providerTokenOf(user) : undefined;
   return {
-    path: clusterSource.path,
-    server: server.replace(/\/+$/, ""),
-    // The object service identifies clients only by their certificates.
-    objectServer: impersonated
-      ? undefined
-      : nonEmptyString(extensionOf(cluster, OBJECTS_EXTENSION)?.["server"]),
-    sshServers: sshServersOf(clusterSource, cluster),
-    namespace: nameIn(context, "namespace") || "default",
-    caData: dataOf(clusterSource, cluster, "certificate-authority"),
+    path: cluster.path,
+    contextAmongSeveral: chosen.isOneOfSeveral ? chosen.name : undefined,
+    server,
+    proxyUrl,
+    // The object service identifies clients only by their certificates, and is reached directly.
+    objectServer: impersonated || proxyUrl ? undefined : objectServerOf(cluster),
+    sshServers: sshServersOf(cluster),
+    namespace,
+    caData: dataOf(cluster, "certificate-authority"),
     skipTlsVerify: cluster["insecure-skip-tls-verify"] === true,
-    tlsServerName: nonEmptyString(cluster["tls-server-name"]),
-    certData: dataOf(userSource, user, "client-certificate"),
-    keyData: dataOf(userSource, user, "client-key"),
-    token: nonEmptyString(user["token"]),
-    tokenFile: pathOf(userSource, user["tokenFile"]),
+    tlsServerName: cluster["tls-server-name"],
+    certData,
+    keyData: certData && dataOf(user, "client-key"),
+    token: user.token ?? (user.tokenFile || user.username ? undefined : providerToken),
+    tokenFile: pathOf(user, user.tokenFile),
+    basicAuth: user.username && `${user.username}:${user.password ?? ""}`,
     impersonated,
   };
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-/** A whole file, or one of its entries. */
-interface Section {
-  readonly source: KubeconfigSource;
-  readonly fields: Fields;
+/** `oidc` is the only provider that kubectl still has. kubectl renews its token in the file. */
+function providerTokenOf(user: Entry<"user">): string | undefined {
+  if (!user["auth-provider"]) return undefined;
+  const { name = "", config = {} } = user["auth-provider"];
+  if (name === "oidc" && config["id-token"]) return config["id-token"];
+  throw kubeconfigError(
+    user,
+    `auth-provider is "${name}", expected oidc with an id-token, or exec instead`,
+  );
 }
 
-function parseFile(source: KubeconfigSource): Section {
-  let value: unknown;
+function impersonatedUserOf(user: Entry<"user">): User | undefined {
+  const { as: name, "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} } = user;
+  if (name) return { name, ...(uid === undefined ? {} : { uid }), groups, extra };
+  if (!uid && groups.length === 0 && Object.keys(extra).length === 0) return undefined;
+  throw kubeconfigError(user, "users: as-uid, as-groups and as-user-extra expect a user in `as`");
+}
+
+function proxyUrlOf(cluster: Entry<"cluster">): string | undefined {
   try {
-    value = parseKubernetesYaml(source.readFile(source.path)) ?? {};
+    return cluster["proxy-url"] && parseProxyUrl("proxy-url", cluster["proxy-url"]).href;
   } catch (error) {
-    throw kubeconfigError(source, errorText(error));
+    throw kubeconfigError(cluster, errorText(error));
   }
-  if (!isRecord(value)) throw kubeconfigError(source, "it is not a YAML mapping");
-  return { source, fields: value };
 }
 
-function findNamedEntry(
-  files: readonly Section[],
-  item: "context" | "cluster" | "user",
-  name: string,
-): Section {
-  const list = `${item}s`;
-  for (const { source, fields: file } of files) {
-    const entries = file[list] ?? [];
-    if (!Array.isArray(entries) || !entries.every(isRecord))
-      throw kubeconfigError(source, `${list}: expected a list of mappings`);
-    const [entry, duplicate] = entries.filter((one) => one["name"] === name);
-    if (!entry) continue;
-    if (duplicate) throw kubeconfigError(source, `${list} has "${name}" more than once`);
-    const fields = entry[item];
-    if (!isRecord(fields)) throw kubeconfigError(source, `${list}: "${name}" has no ${item}`);
-    return { source, fields };
-  }
-  throw mergeError(files, `${list} has no "${name}"`);
+function objectServerOf(cluster: Entry<"cluster">): string | undefined {
+  const extension = extensionOf(cluster, OBJECTS_EXTENSION);
+  const server = isRecord(extension) ? extension["server"] : undefined;
+  return typeof server === "string" && server !== "" ? server : undefined;
 }
 
-/** Empty if the field is not set. A wrong type is an error, because a default would select another target. */
-function nameIn({ source, fields }: Section, field: string): string {
-  const name = fields[field] ?? "";
-  if (typeof name === "string") return name;
-  throw kubeconfigError(source, `${field}: expected a text, found a value of type ${typeof name}`);
-}
-
-function impersonatedUserOf(source: KubeconfigSource, user: Fields): User | undefined {
-  const name = nonEmptyString(user["as"]);
-  const [groups, extra] = [user["as-groups"], user["as-user-extra"]];
-  const uid = nonEmptyString(user["as-uid"]);
-  if (name === undefined) {
-    if (uid === undefined && groups === undefined && extra === undefined) return undefined;
-    throw kubeconfigError(
-      source,
-      "users: as-uid, as-groups and as-user-extra expect a user in `as`",
-    );
-  }
-  if (groups !== undefined && !isStringArray(groups))
-    throw kubeconfigError(source, "users: as-groups: expected a list of texts");
-  const values = extra ?? {};
-  if (!isRecord(values) || !Object.values(values).every(isStringArray))
-    throw kubeconfigError(source, "users: as-user-extra: expected lists of texts by their keys");
-  return {
-    name,
-    ...(uid === undefined ? {} : { uid }),
-    groups: groups ?? [],
-    extra: values as Readonly<Record<string, readonly string[]>>, // Checked above.
-  };
-}
-
-function sshServersOf(source: KubeconfigSource, cluster: Fields): readonly string[] | undefined {
-  const servers = extensionOf(cluster, SSH_EXTENSION)?.["servers"];
+function sshServersOf(cluster: Entry<"cluster">): readonly string[] | undefined {
+  const extension = extensionOf(cluster, SSH_EXTENSION);
+  const servers = isRecord(extension) ? extension["servers"] : undefined;
   if (servers === undefined || (isStringArray(servers) && servers.length > 0)) return servers;
   throw kubeconfigError(
-    source,
+    cluster,
     `${SSH_EXTENSION}: servers is ${JSON.stringify(servers)}, expected a list such as [root@a]`,
   );
 }
 
-function extensionOf(cluster: Fields, name: string): Fields | undefined {
-  const entries = cluster["extensions"];
-  const found: unknown = (Array.isArray(entries) ? entries : []).find(
-    (entry: unknown) => isRecord(entry) && entry["name"] === name,
-  );
-  const extension = isRecord(found) ? found["extension"] : undefined;
-  return isRecord(extension) ? extension : undefined;
-}
-
-/** The value of `field-data` (base64), or the content of the file that `field` names. */
-function dataOf(source: KubeconfigSource, fields: Fields, field: string): string | undefined {
-  const data = nonEmptyString(fields[`${field}-data`]);
-  if (data) return Buffer.from(data, "base64").toString("utf8");
-  const path = pathOf(source, fields[field]);
-  return path === undefined ? undefined : source.readFile(path);
-}
-
-function pathOf(source: KubeconfigSource, value: unknown): string | undefined {
-  const path = nonEmptyString(value);
-  return path === undefined ? undefined : resolve(dirname(source.path), path);
-}
-
-function mergeError(files: readonly Section[], what: string): KubeconfigError {
-  return kubeconfigError({ path: files.map(({ source }) => source.path).join(":") }, what);
-}
-
-function kubeconfigError(source: Pick<KubeconfigSource, "path">, what: string): KubeconfigError {
-  return new KubeconfigError(`Cannot use kubeconfig ${source.path}: ${what}`);
-}
-
-function nonEmptyString(value: unknown): string | undefined {
-  return typeof value === "string" && value !== "" ? value : undefined;
+function pathOf(entry: { readonly path: string }, path: string | undefined): string | undefined {
+  return path && resolve(dirname(entry.path), path);
 }
 
 function isStringArray(value: unknown): value is readonly string[] {

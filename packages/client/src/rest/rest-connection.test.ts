@@ -160,3 +160,37 @@ it("sends the impersonated user in UTF-8, also in a request with a body", async 
   await acting.json({ method: "POST", path: "/a", body: {} });
   expect(users).toEqual(["ådal 漢"]);
 });
+
+describe("with a proxy", () => {
+  async function connectThroughProxy() {
+    const proxy = createServer();
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void proxy.close());
+    const proxyUrl = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    connection = new RestConnection({ ...config, proxyUrl });
+    return proxy;
+  }
+
+  it("no kind of request bypasses a proxy that refuses it", async () => {
+    const proxy = await connectThroughProxy();
+    proxy.on("connect", (_, socket) => socket.end("HTTP/1.1 407 No\r\n\r\n"));
+    const request = { path: "/", signal: new AbortController().signal };
+    const refusal = /the proxy 127.0.0.1:\d+ answers status 407/;
+    await expect(connection.json({ ...request, method: "GET" })).rejects.toThrow(refusal);
+    await expect(connection.upgrade({ ...request, headers: {} })).rejects.toThrow(refusal);
+    await expect(connection.connectChannels({ ...request, count: 1 })).rejects.toThrow(refusal);
+    expect(asked).toEqual([]);
+  });
+
+  it("a request can be cancelled while the proxy is silent", async () => {
+    const proxy = await connectThroughProxy();
+    const stop = new AbortController();
+    const answer = connection.json({ method: "GET", path: "/", signal: stop.signal });
+    const [, socket] = (await once(proxy, "connect")) as [unknown, Duplex];
+    stop.abort(new Error("cancelled"));
+    await expect(answer).rejects.toThrow("cancelled");
+    connection.close();
+    await once(socket.resume(), "end");
+    socket.destroy();
+  });
+});

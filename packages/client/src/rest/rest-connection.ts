@@ -5,7 +5,7 @@
 import { once, setMaxListeners } from "node:events";
 import { readFileSync } from "node:fs";
 import {
-  Agent as HttpAgent,
+  type Agent as HttpAgent,
   type ClientRequest,
   type IncomingMessage,
   request as httpRequest,
@@ -15,16 +15,23 @@ import { type Duplex, pipeline, type Readable } from "node:stream";
 import { ApiError } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText, hasCode } from "@sagong/base";
-import { outgoingSettings, readStream } from "@sagong/base/real";
+import { errorText, hasCode, untilAborted } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import type { WebSocket } from "ws";
 import type { ServingKeyPair } from "../current-certificate.js";
 import { waitForUpgrade } from "../streaming/upgrade-response.js";
 import { openChannels } from "../streaming/websocket-channels.js";
 import { ConnectionError } from "./connection-error.js";
+import { createAgent, tlsOptionsOf } from "./create-agent.js";
+import { type ExecCredential, ExecPlugin, type ExecPluginOptions } from "./exec-plugin.js";
 import type { Kubeconfig } from "./kubeconfig.js";
 import { userHeaders } from "./user-headers.js";
 import { warningsOf } from "./warnings.js";
+
+export interface RestConnectionOptions extends ExecPluginOptions {
+  /** Called for each request. Returns the certificate for new connections. */
+  readonly currentCertificate?: (() => ServingKeyPair) | undefined;
+}
 
 export interface RestRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -76,35 +83,22 @@ const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
 export class RestConnection {
   #config: Kubeconfig;
   readonly #url: URL;
-  readonly #agent: HttpAgent | HttpsAgent;
+  readonly #agent: HttpAgent;
+  readonly #closing = new AbortController();
+  readonly #plugin: ExecPlugin | undefined;
 
   readonly #currentCertificate: (() => ServingKeyPair) | undefined;
   /** The last result of `#currentCertificate`. */
   #lastCertificate: ServingKeyPair | undefined;
 
-  /** `currentCertificate` is called for each request and returns the certificate for new connections. */
-  constructor(config: Kubeconfig, currentCertificate?: () => ServingKeyPair) {
-    this.#currentCertificate = currentCertificate;
+  constructor(config: Kubeconfig, options: RestConnectionOptions = {}) {
+    const { signal } = this.#closing;
+    setMaxListeners(0, signal);
+    this.#currentCertificate = options.currentCertificate;
     this.#config = config;
     this.#url = new URL(config.server);
-    this.#agent =
-      this.#url.protocol === "https:"
-        ? new HttpsAgent({
-            keepAlive: true,
-            ca: authoritiesOf(config),
-            cert: config.certData,
-            key: config.keyData,
-            rejectUnauthorized: !config.skipTlsVerify,
-            ...serverName(config),
-          })
-        : new HttpAgent({ keepAlive: true });
-  }
-
-  /** Uses this certificate and CA for new connections. Open connections continue. */
-  renewCertificate({ ca: caData, cert, key }: ServingKeyPair): void {
-    this.#config = { ...this.#config, caData, certData: cert, keyData: key };
-    if (!(this.#agent instanceof HttpsAgent)) return;
-    Object.assign(this.#agent.options, { ca: authoritiesOf(this.#config), cert, key });
+    this.#agent = createAgent(config, signal);
+    this.#plugin = config.exec && new ExecPlugin(config.exec, signal, options);
   }
 
   /** Resolves with the parsed JSON response. Rejects with `ApiError` or `ConnectionError`. */
@@ -116,9 +110,10 @@ export class RestConnection {
 
   /** Resolves with the response body as a stream, after a successful status. */
   async stream(request: RestRequest): Promise<IncomingMessage> {
+    const credential = this.#plugin && (await this.#signIn(this.#plugin, request.signal));
     const response = await this.#send(request);
     const status = response.statusCode ?? 0;
-    if (status < 200 || status >= 300) throw await this.#readError(response);
+    if (status < 200 || status >= 300) throw await this.#readError(response, credential);
     for (const text of warningsOf(response.headers["warning"])) request.onWarning?.(text);
     return response;
   }
@@ -130,16 +125,13 @@ export class RestConnection {
    */
   async connectChannels({ path, count, signal }: ChannelRequest): Promise<Channels> {
     this.#refreshCertificate();
-    const { certData: cert, keyData: key, skipTlsVerify } = this.#config;
+    const credential = this.#plugin && (await this.#signIn(this.#plugin, signal));
     // Loaded on demand, because few commands need it.
     const { WebSocket } = await import("ws");
     const url = `${this.#config.server.replace(/^http/, "ws").replace(/\/$/, "")}${path}`;
     const socket = new WebSocket(url, "v5.channel.k8s.io", {
-      ca: authoritiesOf(this.#config),
-      cert,
-      key,
-      rejectUnauthorized: !skipTlsVerify,
-      ...serverName(this.#config),
+      // A separate agent has no idle connection that the server may just be closing.
+      agent: createAgent(this.#config, signal),
       perMessageDeflate: false,
       headers: this.#headers({ method: "GET", path }, undefined),
     });
@@ -152,7 +144,7 @@ export class RestConnection {
       socket.once("open", () => resolve({ channels, closed, ping: createPinger(socket) }));
       socket.once("error", (cause) => reject(this.#unreachableError(cause)));
       socket.once("unexpected-response", (_request, response) => {
-        this.#readError(response).then(reject, reject);
+        this.#readError(response, credential).then(reject, reject);
       });
     });
   }
@@ -162,24 +154,41 @@ export class RestConnection {
    * Rejects like `connectChannels()`.
    */
   async upgrade({ path, headers, signal }: UpgradeRequest): Promise<Duplex> {
+    const credential = this.#plugin && (await this.#signIn(this.#plugin, signal));
     const request: RestRequest = { method: "POST", path, signal };
     const call = this.#startRequest(request, { ...this.#headers(request, undefined), ...headers });
     const { answer, connection } = await waitForUpgrade(call.end()).catch((error: unknown) => {
       throw this.#unreachableError(error);
     });
-    if (!connection) throw await this.#readError(answer);
+    if (!connection) throw await this.#readError(answer, credential);
     return connection;
   }
 
   close(): void {
+    this.#closing.abort();
     this.#agent.destroy();
+  }
+
+  async #signIn(plugin: ExecPlugin, signal: AbortSignal | undefined): Promise<ExecCredential> {
+    if (signal) setMaxListeners(0, signal);
+    const credential = await untilAborted(plugin.getCredential(), signal);
+    const { token, cert: certData, key: keyData } = credential;
+    this.#setCredentials({ token, certData, keyData });
+    return credential;
+  }
+
+  /** New requests use them, because the agent has one pool per certificate. Open requests continue. */
+  #setCredentials(changed: Partial<Kubeconfig>): void {
+    this.#config = { ...this.#config, ...changed };
+    if (this.#agent instanceof HttpsAgent)
+      Object.assign(this.#agent.options, tlsOptionsOf(this.#config));
   }
 
   #refreshCertificate(): void {
     const current = this.#currentCertificate?.();
     if (current === undefined || current === this.#lastCertificate) return;
     this.#lastCertificate = current;
-    this.renewCertificate(current);
+    this.#setCredentials({ caData: current.ca, certData: current.cert, keyData: current.key });
   }
 
   #startRequest(request: RestRequest, headers: Headers): ClientRequest {
@@ -197,7 +206,8 @@ export class RestConnection {
     });
   }
 
-  async #readError(response: IncomingMessage): Promise<ApiError> {
+  async #readError(response: IncomingMessage, sent: ExecCredential | undefined): Promise<ApiError> {
+    if (response.statusCode === 401) this.#plugin?.forget(sent);
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
     return errorOf(response.statusCode ?? 0, Buffer.concat(chunks).toString("utf8"));
@@ -220,7 +230,11 @@ export class RestConnection {
     else call.end(body === undefined ? undefined : Buffer.from(body));
     try {
       // node:http emits "response" with an IncomingMessage.
-      const [response] = (await once(call, "response")) as [IncomingMessage];
+      const answered = once(call, "response") as Promise<[IncomingMessage]>;
+      // A call that waits for its proxy reports an abort only afterwards.
+      const [response] = await (this.#config.proxyUrl
+        ? untilAborted(answered, request.signal)
+        : answered);
       return response;
     } catch (error) {
       if (request.signal?.aborted) throw request.signal.reason;
@@ -235,13 +249,8 @@ export class RestConnection {
     }
   }
 
-  #token(): string | undefined {
-    const { token, tokenFile } = this.#config;
-    return tokenFile === undefined ? token : readToken(tokenFile);
-  }
-
   #headers(request: RestRequest, body: string | undefined): Headers {
-    const token = this.#token();
+    const authorization = authorizationOf(this.#config);
     return {
       accept: request.accept ?? "application/json",
       "user-agent": "sagong",
@@ -251,7 +260,7 @@ export class RestConnection {
             "content-type": request.contentType ?? "application/json",
             "content-length": String(Buffer.byteLength(body)),
           }),
-      ...(token ? { authorization: `Bearer ${token}` } : {}),
+      ...(authorization ? { authorization } : {}),
       ...(this.#config.impersonated ? userHeaders(this.#config.impersonated, "impersonate-") : {}),
     };
   }
@@ -298,22 +307,20 @@ function createPinger(socket: WebSocket): () => void {
   };
 }
 
+function authorizationOf({ token, tokenFile, basicAuth }: Kubeconfig): string | undefined {
+  const bearer = tokenFile === undefined ? token : readToken(tokenFile, token);
+  if (bearer) return `Bearer ${bearer}`;
+  return basicAuth && `Basic ${Buffer.from(basicAuth).toString("base64")}`;
+}
+
 /** Reads the token file. Like in client-go, it has priority over a token in the kubeconfig. */
-function readToken(path: string): string {
+function readToken(path: string, fallback: string | undefined): string | undefined {
   try {
-    return readFileSync(path, "utf8").trim();
+    return readFileSync(path, "utf8").trim() || fallback;
   } catch (error) {
+    if (fallback) return fallback;
     throw new ConnectionError(`Cannot read the token of the user: ${errorText(error)}`);
   }
-}
-
-/** If the kubeconfig names no CAs, the system's CAs are trusted. */
-function authoritiesOf({ caData, skipTlsVerify }: Kubeconfig): string | string[] | undefined {
-  return caData === undefined && !skipTlsVerify ? [...outgoingSettings().authorities] : caData;
-}
-
-function serverName({ tlsServerName }: Kubeconfig): { readonly servername?: string } {
-  return tlsServerName === undefined ? {} : { servername: tlsServerName };
 }
 
 function errorOf(status: number, text: string): ApiError {

@@ -11,6 +11,7 @@ export { LogFollower } from "./log-follower.js";
 export {
   type ConnectionFlags,
   openSession,
+  printContext,
   type Session,
   withImpersonation,
 } from "./open-session.js";

@@ -57,13 +57,17 @@ export async function openSession(
   };
 }
 
-/**
- * Applies the impersonation flags. They completely replace the kubeconfig's impersonation settings.
- */
+/** Applies the impersonation flags. Like in kubectl, each replaces only its own field. */
 export function withImpersonation(config: Kubeconfig, flags: Partial<ConnectionFlags>): Kubeconfig {
-  const { as: name, asUid: uid, asGroup: groups = [] } = flags;
+  const { impersonated: own } = config;
+  const { as: name = own?.name, asUid: uid, asGroup: groups = own?.groups ?? [] } = flags;
   if (name !== undefined)
-    return { ...config, impersonated: { name, groups, ...(uid === undefined ? {} : { uid }) } };
+    return { ...config, impersonated: { ...own, name, groups, ...(uid ? { uid } : {}) } };
   if (uid === undefined && groups.length === 0) return config;
   throw new CommandError("--as-group and --as-uid: expected --as with a user as well");
+}
+
+/** Tells the user where a command will write, if the kubeconfig has several contexts. */
+export function printContext({ contextAmongSeveral: name }: Kubeconfig, io: Pick<Io, "err">): void {
+  if (name !== undefined) io.err(`Using context ${JSON.stringify(name)}\n`);
 }

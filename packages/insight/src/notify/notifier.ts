@@ -48,7 +48,7 @@ export class Notifier {
   constructor(identity: string, dependencies: NotifierDependencies) {
     this.#identity = identity;
     this.#dependencies = dependencies;
-    this.#connection = new RestConnection(dependencies.config, dependencies.currentCertificate);
+    this.#connection = new RestConnection(dependencies.config, dependencies);
   }
 
   /** Checks each project once. Calls must not overlap. */

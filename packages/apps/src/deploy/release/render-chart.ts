@@ -1,5 +1,6 @@
 /** Renders a chart again with access to the cluster, so that `lookup` finds its earlier passwords. */
 import type { Io } from "@sagong/base/terminal";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
 import { runForOutput } from "@sagong/client/session";
 import { type DevProject, loadProject } from "../../project/load-project.js";
@@ -37,12 +38,14 @@ function withoutLookup(project: DevProject, cause: string): DevProject {
 
 function connectionFlags(
   { session, servers }: Target,
-  { kubeconfig: given, context }: DeployedProjectFlags,
+  { kubeconfig: given, context: chosen }: DeployedProjectFlags,
   { env }: Io,
 ): readonly string[] {
   // The variable may list several files, which helm merges by itself.
   const usesVariable = servers.length === 0 && given === undefined && Boolean(env["KUBECONFIG"]);
   const kubeconfig = usesVariable ? undefined : session.kubeconfig;
+  // Other contexts in the file of the servers may come from a cloned project, and helm obeys `exec`.
+  const context = servers.length > 0 ? KUBECONFIG_CONTEXT : chosen;
   return Object.entries({
     namespace: session.namespace,
     kubeconfig,

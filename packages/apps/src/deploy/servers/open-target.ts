@@ -15,6 +15,7 @@ import {
   CommandErrors,
   type ConnectionFlags,
   openSession,
+  printContext,
   type Session,
   withImpersonation,
 } from "@sagong/client/session";
@@ -63,6 +64,7 @@ interface ChosenServers {
 export async function openTarget(choice: TargetChoice, io: Io): Promise<Target> {
   const found = findCluster(choice, io);
   if ("named" in found) return openServers(choice, found, io);
+  printContext(found, io);
   if (!found.sshServers) return connect(found, choice, io);
   const tunnel = await openApiTunnel(found, io);
   return connectThrough(tunnel, choice, io).catch(async (error: unknown) => {
@@ -93,7 +95,7 @@ function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubecon
       `${choice.secure ? "--secure" : "--upgrade-servers"}: expected servers, found none`,
     );
   try {
-    return findKubeconfig({ kubeconfig, context, env });
+    return findKubeconfig({ kubeconfig, context, as: choice.flags.as, env });
   } catch (error) {
     if (hasKubeconfig || !choice.mayInstall || !(error instanceof KubeconfigError)) throw error;
     throw new CommandError(
@@ -146,7 +148,8 @@ async function openServers(
     const path = await rememberCluster(cluster, list, { folder, namespace, say });
     // The history then names the person. A header takes only ASCII.
     const { author } = await findAuthor(folder, io);
-    const impersonated = { name: encodeURI(author), groups: ["system:masters"] };
+    const person = { name: encodeURI(author), groups: ["system:masters"] };
+    const impersonated = flags.as === undefined ? person : undefined; // `--as` must not inherit the group.
     const target = await connectThrough(
       { ssh, access: { ...access, path, impersonated } },
       choice,
@@ -214,7 +217,7 @@ async function connect(
 ): Promise<Target> {
   const config = withImpersonation(found, choice.flags);
   const { namespace = choice.namespace } = choice.flags;
-  const connection = new RestConnection(config);
+  const connection = new RestConnection(config, { statusLine: io.statusLine });
   try {
     return {
       session: await openSession(connection, config, { io, signal, namespace }),

@@ -99,6 +99,8 @@ function parseMachine(
     address: String(address),
     hasStarted: standing === "member" && value["hasRun"] === true,
     access:
-      kubeconfig === undefined ? undefined : loadKubeconfig({ path, readFile, context: "sagong" }),
+      kubeconfig === undefined
+        ? undefined
+        : loadKubeconfig({ path, readFile, context: "sagong", isUntrusted: true }),
   };
 }

@@ -3,7 +3,7 @@ import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import type { Io } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT, writeKubeconfig } from "@sagong/client/pki";
-import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/rest";
+import { type Kubeconfig, loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { CommandError, openSession, type Session } from "@sagong/client/session";
 import { FIRST_NAMESPACE, projectFile } from "../../project/project-records.js";
 import type { ProjectLocation } from "./project-process.js";
@@ -51,9 +51,9 @@ export function writeProjectKubeconfig({ dataDir, namespace }: ProjectLocation):
 
 /** Ignores the file's current context, which the user may have set to another cluster. */
 function clusterConfig(dataDir: string): Kubeconfig {
-  return findKubeconfig({
-    kubeconfig: join(dataDir, "kubeconfig"),
+  return loadKubeconfig({
+    path: join(dataDir, "kubeconfig"),
     context: KUBECONFIG_CONTEXT,
-    env: {},
+    isUntrusted: true,
   });
 }

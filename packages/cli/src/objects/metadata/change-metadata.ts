@@ -43,6 +43,7 @@ export function metadataCommand(command: MetadataCommand): Command {
   const { name, noun, description, examples } = command;
   return objectCommand<MetadataFlags>({
     name,
+    writes: true,
     description,
     usage: "(TYPE NAME | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) KEY=VALUE… KEY-… [flags]",
     examples,

@@ -44,6 +44,7 @@ const FIELD_MANAGER = "kubectl-rollout";
 export function rolloutChangeCommand(change: RolloutChange): Command {
   return objectCommand<SelectionFlags>({
     name: `rollout ${change}`,
+    writes: true,
     description: WORDS[change].description,
     usage: "(TYPE NAME | TYPE/NAME…) [flags]",
     examples: [

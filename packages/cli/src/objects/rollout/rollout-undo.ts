@@ -26,6 +26,7 @@ interface UndoFlags extends SelectionFlags {
 
 export const rolloutUndo: Command = objectCommand<UndoFlags>({
   name: "rollout undo",
+  writes: true,
   description: "Restore the pod template of an earlier revision of a deployment.",
   usage: "(TYPE NAME | TYPE/NAME…) [flags]",
   examples: [

@@ -1,8 +1,9 @@
 /** Decides whether `sagong` alone shows the status instead of the help. */
 import { once } from "node:events";
 import { connect } from "node:net";
+import { addressOf } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
+import { findKubeconfig, type Kubeconfig, KubeconfigError } from "@sagong/client/rest";
 
 const CONNECT_MS = 1_000;
 
@@ -11,21 +12,15 @@ const CONNECT_MS = 1_000;
  * `~/.kube/config` does not count: somebody who only asks for help should not contact it.
  */
 export async function hasRunningCluster(env: Io["env"]): Promise<boolean> {
-  let server: string;
+  const namedOnly = { ...env, HOME: undefined, KUBERNETES_SERVICE_HOST: undefined };
+  let config: Kubeconfig;
   try {
-    ({ server } = findKubeconfig({
-      kubeconfig: undefined,
-      context: undefined,
-      env: { KUBECONFIG: env["KUBECONFIG"] },
-    }));
+    config = findKubeconfig({ kubeconfig: undefined, context: undefined, env: namedOnly });
   } catch (error) {
     if (error instanceof KubeconfigError) return false;
     throw error;
   }
-  if (!URL.canParse(server)) return false;
-  const { hostname, port, protocol } = new URL(server);
-  const host = hostname.replaceAll(/^\[|\]$/g, "");
-  const socket = connect({ host, port: Number(port || (protocol === "http:" ? 80 : 443)) });
+  const socket = connect(addressOf(new URL(config.proxyUrl ?? config.server)));
   try {
     await once(socket, "connect", { signal: AbortSignal.timeout(CONNECT_MS) });
     return true;

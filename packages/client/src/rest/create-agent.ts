@@ -1,0 +1,41 @@
+/** Opens the TCP and TLS connections to an API server, directly or through the kubeconfig's proxy. */
+import { Agent as HttpAgent } from "node:http";
+import { Agent as HttpsAgent } from "node:https";
+import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import { errorText } from "@sagong/base";
+import { addressOf, failConnection, openProxyTunnel, outgoingSettings } from "@sagong/base/real";
+import { usesTls } from "./choose-context.js";
+import type { Kubeconfig } from "./kubeconfig.js";
+
+/** Aborting `signal` cancels the tunnels that are not open yet. */
+export function createAgent(config: Kubeconfig, signal: AbortSignal): HttpAgent {
+  const { server, proxyUrl, caData: ca } = config;
+  const agent = usesTls(server)
+    ? new HttpsAgent({ keepAlive: true, ...tlsOptionsOf(config) })
+    : new HttpAgent({ keepAlive: true });
+  if (proxyUrl === undefined) return agent;
+  const proxy = new URL(proxyUrl);
+  agent.createConnection = (options, callback) => {
+    const tls = options as ConnectionOptions; // Node has prepared them for `connectTls()`.
+    openProxyTunnel(proxy, addressOf(new URL(server)), { settings: outgoingSettings(), ca, signal })
+      .then((socket) => callback?.(null, usesTls(server) ? connectTls({ ...tls, socket }) : socket))
+      // The new error has no code, so that a stopped proxy is not reported as a stopped server.
+      .catch((cause: unknown) =>
+        failConnection(callback, new Error(`proxyconnect: ${errorText(cause)}`, { cause })),
+      );
+    return undefined;
+  };
+  return agent;
+}
+
+export function tlsOptionsOf(config: Kubeconfig): ConnectionOptions {
+  const { caData, certData: cert, keyData: key, skipTlsVerify, tlsServerName } = config;
+  return {
+    // If the kubeconfig names no CAs, the system's CAs are trusted.
+    ca: caData === undefined && !skipTlsVerify ? [...outgoingSettings().authorities] : caData,
+    cert,
+    key,
+    rejectUnauthorized: !skipTlsVerify,
+    ...(tlsServerName === undefined ? {} : { servername: tlsServerName }),
+  };
+}

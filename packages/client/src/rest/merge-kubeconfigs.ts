@@ -1,0 +1,126 @@
+/**
+ * Parses kubeconfig files and merges them by the rules of client-go's `clientcmd`. A wrong type is
+ * an error even in an unused entry. Unknown fields are ignored, and null or "" means "not set".
+ */
+import { parseKubernetesYaml } from "@sagong/api/codec";
+import { errorText, isRecord } from "@sagong/base";
+import { type Decoded, decodeFields } from "./decode-fields.js";
+
+/** An invalid kubeconfig. The message names the file, the field and the expected value. */
+export class KubeconfigError extends Error {
+  override readonly name: string = "KubeconfigError";
+}
+
+export function kubeconfigError(
+  { path }: { readonly path: string },
+  what: string,
+): KubeconfigError {
+  return new KubeconfigError(`Cannot use kubeconfig ${path}: ${what}`);
+}
+
+export interface MergedKubeconfig {
+  /** The paths of all files, joined as in $KUBECONFIG. */
+  readonly path: string;
+  readonly currentContext: string | undefined;
+  readonly contexts: ReadonlyMap<string, Entry<"context">>;
+  readonly clusters: ReadonlyMap<string, Entry<"cluster">>;
+  readonly users: ReadonlyMap<string, Entry<"user">>;
+}
+
+export type Entry<Kind extends EntryKind> = Decoded<(typeof ENTRIES)[Kind]> & {
+  /** The file that defines the entry. */
+  readonly path: string;
+};
+
+/**
+ * The first `current-context` counts. Each context, cluster and user comes whole from the first
+ * file that has its name. Throws `KubeconfigError`.
+ */
+export function mergeKubeconfigs(
+  paths: readonly string[],
+  readFile: (path: string) => string,
+): MergedKubeconfig {
+  const files = paths.map((path) => {
+    try {
+      return parseFile(path, readFile(path));
+    } catch (error) {
+      throw kubeconfigError({ path }, errorText(error));
+    }
+  });
+  const lastFirst = files.toReversed();
+  return {
+    path: paths.join(":"),
+    currentContext: files.map((file) => file.currentContext).find(Boolean),
+    contexts: new Map(lastFirst.flatMap((file) => [...file.contexts])),
+    clusters: new Map(lastFirst.flatMap((file) => [...file.clusters])),
+    users: new Map(lastFirst.flatMap((file) => [...file.users])),
+  };
+}
+
+type EntryKind = keyof typeof ENTRIES;
+
+const ENTRIES = {
+  context: { cluster: "text", user: "text", namespace: "text" },
+  cluster: {
+    server: "text",
+    "proxy-url": "text",
+    "tls-server-name": "text",
+    "insecure-skip-tls-verify": "boolean",
+    "disable-compression": "boolean",
+    "certificate-authority": "text",
+    "certificate-authority-data": "base64",
+    extensions: [{ name: "text", extension: "any" }],
+  },
+  user: {
+    "client-certificate": "text",
+    "client-certificate-data": "base64",
+    "client-key": "text",
+    "client-key-data": "base64",
+    token: "text",
+    tokenFile: "text",
+    username: "text",
+    password: "text",
+    as: "text",
+    "as-uid": "text",
+    "as-groups": ["text"],
+    "as-user-extra": { "*": ["text"] },
+    "auth-provider": { name: "text", config: { "*": "text" } },
+    exec: {
+      apiVersion: "text",
+      command: "text",
+      args: ["text"],
+      env: [{ name: "text", value: "text" }],
+      installHint: "text",
+      interactiveMode: "text",
+      provideClusterInfo: "boolean",
+    },
+  },
+} as const;
+
+function parseFile(path: string, text: string): MergedKubeconfig {
+  const file = parseKubernetesYaml(text) ?? {};
+  if (!isRecord(file)) throw new Error("it is not a YAML mapping");
+  for (const [field, expected] of Object.entries({ apiVersion: "v1", kind: "Config" })) {
+    if (file[field] && file[field] !== expected)
+      throw new Error(`${field} is ${JSON.stringify(file[field])}, expected ${expected}`);
+  }
+  const entriesOf = <Kind extends EntryKind>(kind: Kind): Map<string, Entry<Kind>> => {
+    const list = `${kind}s`;
+    const entries = new Map<string, Entry<Kind>>();
+    const items = decodeFields(file[list], [{ name: "text", [kind]: ENTRIES[kind] }], list);
+    // The computed key hides the checked types from the compiler.
+    for (const item of items as readonly ({ name?: string } & Record<Kind, Entry<Kind>>)[]) {
+      const { name = "" } = item;
+      if (entries.has(name)) throw new Error(`${list} has "${name}" more than once`);
+      entries.set(name, { ...item[kind], path });
+    }
+    return entries;
+  };
+  return {
+    path,
+    currentContext: decodeFields(file["current-context"], "text", "current-context"),
+    contexts: entriesOf("context"),
+    clusters: entriesOf("cluster"),
+    users: entriesOf("user"),
+  };
+}
