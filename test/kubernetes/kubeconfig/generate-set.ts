@@ -152,7 +152,7 @@ class SetGenerator extends RandomPicker {
       { exec: this.#exec({ token: `${label} %s` }) },
       { exec: this.#exec({ token: `${label} %s`, expirationTimestamp: "2001-01-01T00:00:00Z" }) },
     ];
-    const details = { "as-uid": label, "as-groups": ["x", "y"], "as-user-extra": { "a/b": ["c"] } };
+    const details = { "as-uid": label, "as-groups": ["a", "b"], "as-user-extra": { "a/b": ["c"] } };
     return {
       ...this.pick<object>(ways),
       ...(this.oneIn(3) && this.pick<object>(ways)),

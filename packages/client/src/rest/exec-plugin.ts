@@ -10,7 +10,7 @@ import { parseKubernetesYaml } from "@sagong/api/codec";
 import { type Clock, errorText, untilAborted } from "@sagong/base";
 import { findExecutable, readStream, realClock } from "@sagong/base/real";
 import { isTerminalFree, type StatusLine, waitForExit, withTerminal } from "@sagong/base/terminal";
-import { ConnectionError } from "./connection-error.js";
+import { SignInError } from "./connection-error.js";
 import { decodeFields } from "./decode-fields.js";
 import type { ExecConfig } from "./exec-config.js";
 
@@ -51,7 +51,7 @@ export class ExecPlugin {
     this.#clock = options.clock ?? realClock();
   }
 
-  /** Rejects with `ConnectionError`. */
+  /** Rejects with `SignInError`. */
   getCredential(): Promise<ExecCredential> {
     const cached = credentials.get(this.#config);
     if (cached && this.#clock.wallMs() < cached.expiresMs) return Promise.resolve(cached);
@@ -71,7 +71,7 @@ export class ExecPlugin {
       credentials.set(this.#config, credential);
       return credential;
     } catch (error) {
-      throw new ConnectionError(`Cannot sign in with ${command}: ${errorText(error)}`);
+      throw new SignInError(`Cannot sign in with ${command}: ${errorText(error)}`);
     }
   }
 

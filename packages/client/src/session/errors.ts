@@ -6,7 +6,7 @@
 import { ApiError } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import { ObjectError } from "../objects/object-error.js";
-import { ConnectionError } from "../rest/connection-error.js";
+import { ConnectionError, SignInError } from "../rest/connection-error.js";
 
 /** An error of a command. The message is one sentence without a prefix. */
 export class CommandError extends ObjectError {
@@ -61,6 +61,7 @@ export function errorLine(error: unknown, prefix: string = "error: "): string {
   if (error instanceof CommandErrors)
     return error.errors.map((one) => errorLine(one, prefix)).join("\n");
   if (error instanceof ApiError) return apiErrorLine(error);
+  if (error instanceof SignInError) return `${prefix}${error.message}`;
   if (error instanceof ConnectionError) return connectionLine(error);
   if (error instanceof ExitCodeError) return error.message;
   return `${prefix}${error instanceof Error ? error.message : String(error)}`;
