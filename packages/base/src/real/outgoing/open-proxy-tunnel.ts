@@ -57,10 +57,10 @@ async function requestByHttp(socket: Socket, proxy: URL, target: HostAddress): P
 
 async function requestBySocks(socket: Socket, proxy: URL, target: HostAddress): Promise<void> {
   await once(socket, "connect");
-  const { default: socks } = await import("socks"); // Few proxies need it.
+  const { SocksClient } = await import("./socks-client.js"); // Few proxies need it.
   const userId = decodeURIComponent(proxy.username);
   const password = decodeURIComponent(proxy.password);
-  await socks.SocksClient.createConnection({
+  await SocksClient.createConnection({
     command: "connect",
     proxy: { ...addressOf(proxy), type: 5, userId, password },
     destination: target,
