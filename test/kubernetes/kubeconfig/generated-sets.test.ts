@@ -21,6 +21,7 @@ const kubectl = findTool("kubectl");
 const canMount = spawnSync("unshare", ["--mount", "true"]).status === 0;
 const length = Number(process.env["KUBECONFIG_SETS"] ?? 60);
 const SEEDS = Array.from({ length }, (_, index) => TEST_SEED * 100_000 + index);
+const REFUSAL = /^(Kubeconfig|Connection|Command|Api)Error$/;
 /** kubectl reads a pod's account from a fixed path, so it gets its own mounts. */
 const WITH_ACCOUNT = `mount -n -t tmpfs none /var/run && mkdir -p ${dirname(ACCOUNT_FOLDER)} && ln -s "$HOME/pod" ${ACCOUNT_FOLDER} && exec "$@"`;
 
@@ -46,17 +47,15 @@ describe.skipIf(!kubectl || !canMount)("generated kubeconfigs", () => {
     }
     const theirs = await askKubectl(set).catch((error: unknown) => error);
     const ours = await askSagong(set).catch((error: unknown) => error);
-    if (theirs instanceof Error && ours instanceof Error) {
-      expect(ours.name).toMatch(/^(Kubeconfig|Connection|Command|Api)Error$/);
-    } else {
-      expect(ours).toEqual(theirs);
-      answered++;
-    }
+    const isRefusal = ours instanceof Error && REFUSAL.test(ours.name);
+    if (isRefusal && theirs instanceof Error) return;
+    expect(ours).toEqual(theirs);
+    answered++;
   });
 
-  afterAll(() => {
+  it("many of the sets above reach a server", () => {
     console.log(`${answered} of ${length} sets reached a server`);
-    expect(answered).toBeGreaterThan(length / 4);
+    expect(answered).toBeGreaterThan(length / 3);
   });
 });
 
