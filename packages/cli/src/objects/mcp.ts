@@ -20,6 +20,7 @@ export const mcpCommand: Command = objectCommand<McpFlags>({
   description:
     "Serve the Model Context Protocol on standard input and output. An AI agent gets the tools status, why, plan, history, get and logs. Values of secrets are hidden. --request-timeout applies to each call; 0 means 2 minutes.",
   usage: "[flags]",
+  writes: true,
   examples: ["sagong mcp", "sagong mcp --context staging --allow-changes"],
   options: [
     switchOption("--allow-changes", "also offer the tools apply and undo"),
