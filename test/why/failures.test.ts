@@ -20,7 +20,7 @@ describe.skipIf(missing !== undefined || !hasMachines())("sagong why", () => {
   const planted = new Map<string, Promise<void>>();
 
   beforeAll(async () => {
-    cluster = new FailureCluster();
+    cluster = new FailureCluster("Sagong");
     await cluster.start();
     const plant = isHealthy ? plantHealthyTwin : plantFailure;
     for (const failure of FAILURES) planted.set(failure.name, plant(cluster, failure));

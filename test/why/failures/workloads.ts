@@ -125,7 +125,11 @@ export const WORKLOAD_FAILURES: readonly Failure[] = [
       await site.start(deployment("web", { pod: { containers } }));
       await site.apply(autoscaler("web"));
     },
-    symptom: both(shows(AUTOSCALER, /FailedGetResourceMetric/), hasEvent(/missing request/)),
+    // The original control plane has no metrics server, and reports that first.
+    symptom: both(
+      shows(AUTOSCALER, /FailedGetResourceMetric/),
+      hasEvent(/missing request|get pods\.metrics/),
+    ),
     subject: "horizontalpodautoscaler/web",
     cause: [/log-shipper/, /request/i],
   },

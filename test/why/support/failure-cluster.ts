@@ -15,6 +15,7 @@ import { run } from "../../support/tools.js";
 import { retryUntil } from "../../support/until.js";
 import { pushImages } from "./images.js";
 import { PRIVATE_REGISTRY, REGISTRY, REGISTRY_LOGIN } from "./manifests.js";
+import { OriginalPlane } from "./original-plane.js";
 import { Site } from "./site.js";
 import { spawnDaemon } from "../../support/spawn-daemon.js";
 
@@ -24,16 +25,21 @@ const SERVICE_ROUTE = ["10.96.0.0/16", "dev", "lo"];
 const FLAGS = ["--single", "--members=1", "--nodes=3", "--network=pods", "--container-runtime=oci"];
 
 export class FailureCluster {
+  /** The kubeconfig of each namespace's user. Only the original control plane has them. */
+  readonly users: Map<string, string> = new Map();
   readonly #folder = mkdtempSync(join(tmpdir(), "sagong-failures-"));
-  readonly #cluster = new LocalCluster(0, FLAGS, {
-    command: withOwnFiles(this.#folder, [process.execPath, SAGONG]),
-    cwd: process.cwd(),
-    env: {},
-    isGroup: false,
-  });
+  readonly #cluster: LocalCluster | OriginalPlane;
   readonly #privateRegistry = createPrivateRegistry();
   #registry: ChildProcess | undefined;
   #client: ClusterClient | undefined;
+
+  constructor(plane: "Sagong" | "the original") {
+    const command = withOwnFiles(this.#folder, [process.execPath, SAGONG]);
+    this.#cluster =
+      plane === "Sagong"
+        ? new LocalCluster(0, FLAGS, { command, cwd: process.cwd(), env: {}, isGroup: false })
+        : new OriginalPlane(this.#folder, command);
+  }
 
   get kubeconfig(): string {
     return this.#cluster.kubeconfig;
@@ -56,6 +62,8 @@ export class FailureCluster {
     if (!this.#client) throw new Error("the cluster has not started");
     const site = new Site(this.#client, { namespace, folder: this.#folder, isHealthy });
     await site.open();
+    if (this.#cluster instanceof OriginalPlane)
+      this.users.set(namespace, await this.#cluster.addUser(namespace));
     return site;
   }
 
