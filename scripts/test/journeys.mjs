@@ -43,4 +43,5 @@ export const JOURNEYS = [
   "test/kubernetes/controller-managers.test.ts",
   "test/network/scale-to-zero.test.ts",
   "test/machines/offline.test.ts",
+  "test/console/original.test.ts",
 ];

@@ -14,6 +14,12 @@ export const types: ReadonlySignal<readonly ObjectType[]> = listed;
 export const frameFailure: ReadonlySignal<unknown> = failure;
 /** Whether there is an API server. Otherwise the console shows only a store. */
 export const hasObjects: ReadonlySignal<boolean> = computed(() => summary.value?.server !== "");
+/** Whether the API server can show the past and undo changes. */
+export const hasHistory: ReadonlySignal<boolean> = computed(
+  () => hasObjects.value && !summary.value?.isForeign,
+);
+/** How often pages read changes without a history. Each read lists many kinds of objects. */
+export const TRACES_REFRESH_MS = 60_000;
 
 /** Custom types come and go. A change of the page reads them again, at most this often. */
 const REFRESH_MS = 10_000;

@@ -47,7 +47,7 @@ export interface ConsoleCalls {
   /** Finds the incidents and the apps. */
   readonly status: { readonly input: OverviewQuery; readonly output: ClusterStatus };
   readonly machineUsage: { readonly input: object; readonly output: ClusterUsage };
-  /** Undefined if the API server keeps no history. */
+  /** Undefined if the history cannot be read. */
   readonly latestChanges: {
     readonly input: OverviewQuery;
     readonly output: { readonly changes?: readonly LatestChange[] | undefined };
@@ -132,6 +132,8 @@ export interface ClusterSummary {
   readonly user?: string | undefined;
   /** Namespace of the kubeconfig's context. */
   readonly namespace: string;
+  /** Whether the API server is not Sagong's. It then has no history and no undo. */
+  readonly isForeign?: boolean;
 }
 
 export interface ObjectType {

@@ -19,6 +19,8 @@ export interface Timeline {
   readonly omitted: number;
   /** Users who have changed something in the period. */
   readonly users: readonly string[];
+  /** Failed reads, such as `the replicasets of shop: forbidden`. */
+  readonly unchecked?: readonly string[];
 }
 
 export interface TimelineRow extends ObjectLocation {

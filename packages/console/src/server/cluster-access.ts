@@ -10,6 +10,7 @@ import {
   type ServerResource,
   UnknownTypeError,
 } from "@sagong/client/objects";
+import { isForeignServer } from "@sagong/insight/inquiry";
 import { readClusterStatus } from "@sagong/insight/status";
 import type { ObjectLocation } from "../protocol/objects.js";
 import type { PortForwards } from "./forward/port-forwards.js";
@@ -87,6 +88,11 @@ export class ClusterAccess {
   get session(): ObjectSession {
     if (this.#session) return this.#session;
     throw new ObjectError("there is no kubeconfig, so the console shows only the store");
+  }
+
+  /** Whether the API server is not Sagong's. */
+  isForeign(): Promise<boolean> {
+    return this.lasting.get(["isForeign"], () => isForeignServer(this.session.calls));
   }
 
   get tables(): SharedTableReflectors {

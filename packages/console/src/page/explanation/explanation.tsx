@@ -157,7 +157,7 @@ export function Cause({ answer, ...context }: CauseProps): JSX.Element {
         )}
       </p>
       {evidence.length > 0 && <pre>{evidence.join("\n")}</pre>}
-      {change && onUndo && !past.value && (
+      {change && !change.source && onUndo && !past.value && (
         <UndoButton
           key={change.revision}
           place={change}

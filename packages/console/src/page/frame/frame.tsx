@@ -10,7 +10,7 @@ import { SearchButton } from "../search/search-button.js";
 import { connectionState } from "../stream.js";
 import { Button } from "../ui/button.js";
 import { Icon } from "../ui/icon.js";
-import { frameFailure, hasObjects } from "../frame-data.js";
+import { frameFailure, hasHistory, hasObjects } from "../frame-data.js";
 import { Navigation } from "./navigation.js";
 import { TimeControl } from "./time-control.js";
 
@@ -39,7 +39,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }): J
           Sagong
         </a>
         {hasObjects.value && <SearchButton />}
-        {hasObjects.value && <TimeControl />}
+        {hasHistory.value && <TimeControl />}
       </header>
       {hasObjects.value && <Navigation onChoose={closeMenu} />}
       <main class={past.value ? "past" : undefined}>

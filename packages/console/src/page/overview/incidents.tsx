@@ -84,7 +84,7 @@ function IncidentCard({ incident, onUndo }: IncidentCardProps): JSX.Element {
   const main = owner && cause.subject?.type === "pods" ? owner : cause;
   const others = affected.filter((one) => one !== main);
   const lines = (cause.evidence ?? []).slice(-LOG_LINES);
-  const undo = past.value ? undefined : change?.change;
+  const undo = past.value || change?.change?.source ? undefined : change?.change;
   const advice = help.find((line) => !undo || !line.includes("sagong undo"));
   return (
     <article class="card incident" aria-label={main.about}>

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { tick } from "../clock.js";
 import { ErrorNote } from "../error-note.js";
+import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.js";
 import { tableLink, TIMELINE } from "../route.js";
 import { LinkButton } from "../ui/button.js";
 import { Card } from "../ui/card.js";
@@ -13,13 +14,13 @@ import { SubjectLink } from "./subject-link.js";
 
 const REFRESH_MS = 5_000;
 
-/** Shows nothing if the API server keeps no history. */
+/** Shows nothing if the history cannot be read. */
 export function LatestChanges({
   namespace,
 }: {
   readonly namespace: string | undefined;
 }): JSX.Element {
-  const version = Math.floor(tick.value / REFRESH_MS);
+  const version = Math.floor(tick.value / (hasHistory.value ? REFRESH_MS : TRACES_REFRESH_MS));
   const { output, error } = useCall("latestChanges", { namespace }, version).value;
   if (!output?.changes) return <ErrorNote error={error} />;
   const timeline = (
@@ -32,7 +33,7 @@ export function LatestChanges({
       <ul class="overview-list">
         {output.changes.length === 0 && <li class="dim">Nobody has changed anything yet.</li>}
         {output.changes.map(({ subject, kind, revision, time, user, text }) => (
-          <li key={`${revision} ${kind} ${subject.name}`} class="latest-change">
+          <li key={`${revision} ${kind} ${subject.name} ${time} ${text}`} class="latest-change">
             <Icon of={kindIcon(kind)} />
             <SubjectLink subject={subject}>{`${kind.toLowerCase()}/${subject.name}`}</SubjectLink>
             <span class="dim">

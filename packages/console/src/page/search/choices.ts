@@ -5,7 +5,7 @@ import { isCommonType, isCustomGroup, typeRank } from "../../search/type-groups.
 import { pluralOf } from "../../table/plural-of.js";
 import { CREATE_ACTION } from "../actions/actions.js";
 import { startAction } from "../actions/start-action.js";
-import { types } from "../frame-data.js";
+import { hasHistory, types } from "../frame-data.js";
 import { MAIN_PAGES } from "../main-pages.js";
 import { isTimeControlOpen, past } from "../past.js";
 import { objectLink, tableLink } from "../route.js";
@@ -90,8 +90,15 @@ function verbChoice({ title, icon }: Verb): Choice {
 function commands(): readonly Choice[] {
   if (past.value) return [];
   const { title, icon } = CREATE_ACTION;
+  const create: Choice = {
+    section: "Actions",
+    icon,
+    title,
+    effect: () => startAction(CREATE_ACTION, []),
+  };
+  if (!hasHistory.value) return [create];
   return [
-    { section: "Actions", icon, title, effect: () => startAction(CREATE_ACTION, []) },
+    create,
     {
       section: "Actions",
       icon: History,

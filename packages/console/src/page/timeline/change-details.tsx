@@ -6,6 +6,7 @@ import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ChangeMark, Rollout } from "../../protocol/timeline.js";
 import { shortenDigests } from "../../table/shorten-digests.js";
 import { ErrorNote } from "../error-note.js";
+import { hasHistory } from "../frame-data.js";
 import { goToTime } from "../past.js";
 import { Button } from "../ui/button.js";
 import { UndoButton } from "../explanation/undo-button.js";
@@ -30,24 +31,26 @@ export function ChangeDetails(props: ChangeDetailsProps): JSX.Element {
         ))}
       </ul>
       {rollout && <p class="dim">{rolloutText(rollout, atMs)}</p>}
-      <UndoButton place={place} revision={revision} onUndo={onUndo}>
-        {onUndoSince && (
-          <Button isSmall icon={Undo2} onClick={() => onUndoSince({ sinceMs: atMs, by: user })}>
-            Undo everything from here…
+      {hasHistory.value && (
+        <UndoButton place={place} revision={revision} onUndo={onUndo}>
+          {onUndoSince && (
+            <Button isSmall icon={Undo2} onClick={() => onUndoSince({ sinceMs: atMs, by: user })}>
+              Undo everything from here…
+            </Button>
+          )}
+          <Button
+            isSmall
+            icon={History}
+            onClick={() => {
+              goToTime(atMs - 1).catch((reason: unknown) => {
+                error.value = reason;
+              });
+            }}
+          >
+            Show the cluster before it
           </Button>
-        )}
-        <Button
-          isSmall
-          icon={History}
-          onClick={() => {
-            goToTime(atMs - 1).catch((reason: unknown) => {
-              error.value = reason;
-            });
-          }}
-        >
-          Show the cluster before it
-        </Button>
-      </UndoButton>
+        </UndoButton>
+      )}
       <ErrorNote error={error.value} />
     </div>
   );

@@ -6,6 +6,7 @@ import type { Timeline } from "../../protocol/timeline.js";
 import { latestIncident } from "../../timeline/latest-incident.js";
 import { fitToData, keepWithin, rowsInView, type TimeView } from "../../timeline/time-view.js";
 import { ErrorNote } from "../error-note.js";
+import { hasHistory } from "../frame-data.js";
 import { past } from "../past.js";
 import { changeSettings, type Route } from "../route.js";
 import { NamespaceChoice } from "../namespace-choice.js";
@@ -47,7 +48,7 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
       <PageHeader title="Timeline" icon={ChartGantt}>
         <NamespaceChoice namespace={namespace} />
         <PeriodChoice hours={hours} />
-        {!past.value && (
+        {hasHistory.value && !past.value && (
           <Button icon={Undo2} disabled={!suggested} onClick={() => undoSince(suggested)}>
             Undo everything since…
           </Button>
@@ -120,7 +121,7 @@ function Chart({ timeline, view, namespace, isZoomed, ...actions }: ChartProps):
         <ZoomControls view={view} whole={timeline} isZoomed={isZoomed} onZoom={zoomTo} />
       </div>
       <Lanes {...actions} rows={rows} view={view} hasNamespaces={!namespace} onZoom={zoomTo} />
-      {rows.length === 0 && (
+      {rows.length === 0 && !timeline.unchecked?.length && (
         <EmptyState icon={ChartGantt} title="No workloads, and no changes in this period">
           Choose a longer period or another namespace.
         </EmptyState>
@@ -131,6 +132,17 @@ function Chart({ timeline, view, namespace, isZoomed, ...actions }: ChartProps):
           period to see them.
         </p>
       )}
+      {!hasHistory.value && (
+        <p class="timeline-more dim">
+          This API server stores no history. The timeline shows the changes that left traces in
+          objects, and recent warnings. Deletions, restarts and earlier health are missing.
+        </p>
+      )}
+      {timeline.unchecked?.map((phrase) => (
+        <p key={phrase} class="timeline-more dim">
+          Not checked: {phrase}
+        </p>
+      ))}
     </Card>
   );
 }

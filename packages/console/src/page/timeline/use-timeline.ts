@@ -4,6 +4,7 @@ import type { Timer } from "@sagong/base";
 import { useEffect } from "preact/hooks";
 import type { Timeline } from "../../protocol/timeline.js";
 import { pageClock } from "../clock.js";
+import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.js";
 import { call } from "../session.js";
 
 const REFRESH_MS = 10_000;
@@ -34,7 +35,7 @@ export function useTimeline(namespace: string | undefined, hours: number): Timel
       }
       // The timer starts only after the response, because a request may take longer than the
       // refresh interval.
-      timer = pageClock.schedule(REFRESH_MS, refresh);
+      timer = pageClock.schedule(hasHistory.value ? REFRESH_MS : TRACES_REFRESH_MS, refresh);
     };
     void read();
     return () => {

@@ -10,11 +10,12 @@ export async function describeCluster(
   if (!cluster.hasSession) return { server: "", version: "", namespace: "" };
   const { session, server } = cluster;
   const { calls, namespace } = session;
-  const [version, user] = await Promise.all([
+  const [version, user, isForeign] = await Promise.all([
     calls.json({ method: "GET", path: "/version" }) as Promise<{ readonly gitVersion?: string }>,
     userOf(calls),
+    cluster.isForeign(),
   ]);
-  return { server, version: version.gitVersion ?? "", user, namespace };
+  return { server, version: version.gitVersion ?? "", user, namespace, isForeign };
 }
 
 interface SelfSubjectReview {

@@ -47,11 +47,11 @@ function placeOf(
   }
 }
 
-/** Removes the advice to undo a change. The page has a button for that next to the change. */
+/** Removes the advice to undo a change in Sagong's history. The page has a button for that. */
 function withoutUndoAdvice({ help, causes, ...answer }: Answer): Answer {
   return {
     ...answer,
-    ...(help && !answer.change ? { help } : {}),
+    ...(help && (!answer.change || answer.change.source) ? { help } : {}),
     ...(causes ? { causes: causes.map(withoutUndoAdvice) } : {}),
   };
 }

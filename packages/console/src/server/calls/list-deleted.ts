@@ -39,6 +39,7 @@ export async function listDeleted(
   _input: object,
   cluster: ClusterAccess,
 ): Promise<readonly DeletedObject[]> {
+  if (await cluster.isForeign()) return [];
   const found = await Promise.all(
     TYPES.map(async (type): Promise<readonly DeletedObject[]> => {
       const resource = await cluster.resource(type);

@@ -1,21 +1,25 @@
 import { historyOf, ObjectError } from "@sagong/client/objects";
+import { readLatestChanges } from "@sagong/insight/status";
 import type { ObjectLocation } from "../../protocol/objects.js";
 import type { ChangeMark } from "../../protocol/timeline.js";
+import { tracedMark } from "../../timeline/traced-rows.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { marksOf } from "./read-timeline.js";
 
 /** Maximum number of changes to read for one object, including status changes. */
 const MAX_CHANGES = 500;
 
-/**
- * Lists an object's changes, latest first. Also works for deleted objects. Empty unless the API
- * server is Sagong's, because other servers keep no history.
- */
+/** Lists an object's changes, latest first. On Sagong's API server, this also works for deleted objects. */
 export async function readChanges(
   place: ObjectLocation,
   cluster: ClusterAccess,
 ): Promise<readonly ChangeMark[]> {
   const { resource, key } = await cluster.locate(place);
+  if (await cluster.isForeign()) {
+    const object = { resource, name: key.name };
+    const query = { namespace: key.namespace, object, limit: MAX_CHANGES };
+    return (await readLatestChanges(cluster.session, query))?.map(tracedMark) ?? [];
+  }
   const { calls, clock } = cluster.session;
   try {
     const history = await historyOf(calls, resource, key, { limit: MAX_CHANGES });

@@ -76,6 +76,20 @@ export async function readEventMarks(
     .toSorted((a, b) => a.atMs - b.atMs);
 }
 
+/** The warnings whose events still exist. Undefined if the user may not list events. */
+export async function readWarnings(
+  session: ObjectSession,
+  { namespace, fromMs }: EventRange,
+): Promise<readonly WarningMark[] | undefined> {
+  try {
+    const { warnings } = await readEvents(session, session, namespace);
+    return warnings.filter(({ atMs }) => atMs >= fromMs);
+  } catch (error) {
+    if (isApiError(error, "Forbidden")) return undefined;
+    throw error;
+  }
+}
+
 /**
  * Omits an hour that ended only seconds ago, because the server may not have the state for that
  * time yet.

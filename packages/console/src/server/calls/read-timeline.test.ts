@@ -33,6 +33,7 @@ function clusterAt(wallMs: number): ClusterAccess {
     },
   };
   const cluster = {
+    isForeign: async () => false,
     lasting: new AnswerCache(),
     session: {
       calls,

@@ -24,15 +24,16 @@ import {
   describeChanges,
 } from "@sagong/client/objects";
 import { stateRank } from "@sagong/insight/state";
-import { stateOf } from "@sagong/insight/status";
+import { readLatestChanges, stateOf } from "@sagong/insight/status";
 import type { ChangeMark, Timeline, TimelineQuery, TimelineRow } from "../../protocol/timeline.js";
 import { addMarks } from "../../timeline/add-marks.js";
 import { healthPeriods, type ObjectVersion } from "../../timeline/health-periods.js";
 import { mergeDeletions } from "../../timeline/merge-deletions.js";
 import { rowInRange } from "../../timeline/row-in-range.js";
+import { tracedRows } from "../../timeline/traced-rows.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { findRollout } from "./find-rollout.js";
-import { readEventMarks } from "./read-event-marks.js";
+import { readEventMarks, readWarnings } from "./read-event-marks.js";
 
 const WORKLOADS: readonly string[] = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
 const NODES = "nodes";
@@ -41,6 +42,8 @@ const MAX_ROWS = 100;
 const MAX_RECENT_CHANGES = 200;
 /** Maximum number of changes to read for one object, including status changes. */
 const MAX_CHANGES = 500;
+/** The same for all objects together, on a server without history. */
+const MAX_TRACED_CHANGES = 5_000;
 const HOUR_MS = 3_600_000;
 /** The longest period. Rows are always read for this period, and reused for shorter ones. */
 const MAX_HOURS = 24;
@@ -65,15 +68,13 @@ export async function readTimeline(
 ): Promise<Timeline> {
   const toMs = cluster.session.clock.wallMs();
   const range = { fromMs: toMs - hours * HOUR_MS, toMs };
+  if (await cluster.isForeign()) return readTracedTimeline(cluster, namespace, range);
   const query = { namespace, sinceMs: range.fromMs, limit: MAX_RECENT_CHANGES };
   const [{ changes, hasMore }, watched] = await Promise.all([
     readRecentChanges(cluster.session.calls, query),
     listWorkloadsAndNodes(cluster, namespace, range),
   ]);
-  const all = withChangedObjects(
-    watched.toSorted((a, b) => rowRank(a) - rowRank(b)),
-    changes,
-  );
+  const all = withChangedObjects(watched, changes);
   const [read, events] = await Promise.all([
     Promise.all(all.slice(0, MAX_ROWS).map((candidate) => readRow(candidate, cluster, range))),
     readEventMarks(cluster, { namespace, ...range }),
@@ -83,6 +84,29 @@ export async function readTimeline(
     .toSorted((a, b) => compareNumbers(latestMarkMs(b), latestMarkMs(a)));
   const users = [...new Set(changes.flatMap(({ user }) => user ?? []))].toSorted();
   return { ...range, rows, users, omitted: Math.max(Number(hasMore), all.length - MAX_ROWS) };
+}
+
+/** Other API servers store no history. Their objects and events still show a part of it. */
+async function readTracedTimeline(
+  cluster: ClusterAccess,
+  namespace: string | undefined,
+  range: TimeRange,
+): Promise<Timeline> {
+  const unchecked: string[] = [];
+  const onUnchecked = (phrase: string): void => void unchecked.push(phrase);
+  const [candidates, changes = [], warnings] = await Promise.all([
+    listWorkloadsAndNodes(cluster, namespace, range),
+    readLatestChanges(cluster.session, { namespace, limit: MAX_TRACED_CHANGES, onUnchecked }),
+    readWarnings(cluster.session, { namespace, ...range }),
+  ]);
+  if (!warnings) unchecked.push("the events: forbidden");
+  const watched = candidates.map(({ resource, object }) => ({
+    type: qualifiedResource(resource),
+    object,
+  }));
+  const all = tracedRows(watched, changes, range);
+  const rows = addMarks(all.slice(0, MAX_ROWS), warnings ?? []).filter(isWorthShowing);
+  return { ...range, rows, users: [], omitted: Math.max(0, all.length - MAX_ROWS), unchecked };
 }
 
 /** Workloads are always shown. Other objects are shown if they were out of service or have marks. */
@@ -117,7 +141,7 @@ async function listWorkloadsAndNodes(
         .map((object) => ({ resource, object }));
     }),
   );
-  return found.flat();
+  return found.flat().toSorted((a, b) => rowRank(a) - rowRank(b));
 }
 
 function mayHaveHadTrouble(node: Node, fromMs: number): boolean {

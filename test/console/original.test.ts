@@ -1,0 +1,83 @@
+/** Tests the console in a browser on kube-apiserver, which stores no history. */
+import type { Browser } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import {
+  hasOriginalCluster,
+  type OriginalCluster,
+  startOriginalCluster,
+} from "../support/original-cluster.js";
+import { findTool } from "../support/tools.js";
+import { deployment, env } from "../why/support/manifests.js";
+import { Site } from "../why/support/site.js";
+import { isUnschedulable } from "../why/support/symptoms.js";
+import { checkAccessibility } from "./support/check-accessibility.js";
+import { openBrowser, openConsole } from "./support/open-console.js";
+
+const NEEDS_HISTORY = /Undo|Go back in time|Show the cluster before/;
+
+describe.skipIf(!findTool("chromium") || !hasOriginalCluster())(
+  "the console on kube-apiserver",
+  () => {
+    let cluster: OriginalCluster;
+    let browser: Browser;
+
+    beforeAll(async () => {
+      cluster = await startOriginalCluster();
+      browser = await openBrowser();
+      const site = new Site(cluster.client, { namespace: "shop", folder: "", isHealthy: false });
+      await site.open();
+      for (const [index, mode] of ["good", "bad"].entries()) {
+        await site.apply(deployment("web", { container: env({ MODE: mode }) }));
+        await site.until("the version has a pod", async () => (await site.pods()).length > index);
+      }
+      await site.until("there is a warning", () => isUnschedulable(site));
+    });
+    afterAll(async () => {
+      await browser?.close();
+      await cluster?.stop();
+    });
+
+    it.for(["an administrator", "a user"])(
+      "shows changes to %s, and offers no undo",
+      async (who) => {
+        const isUser = who === "a user";
+        const console = await openConsole(
+          isUser ? await cluster.addUser("shop") : cluster.kubeconfig,
+        );
+        const page = await (await browser.newContext()).newPage();
+        onTestFinished(async () => {
+          await page.close();
+          await console.close();
+        });
+        const visit = (path: string) => page.goto(new URL(`/#/${path}`, console.address).href);
+        const expectChange = async (): Promise<void> => {
+          await page
+            .getByText(/MODE.*good → bad/)
+            .first()
+            .waitFor({ state: "attached" });
+          await page.screenshot({ path: `/tmp/original/s${Date.now()}.png` }); //TMP
+          expect(await page.getByRole("alert").allInnerTexts()).toEqual([]);
+          expect(await page.locator("button", { hasText: NEEDS_HISTORY }).count()).toBe(0);
+        };
+        await page.goto(console.address);
+        await page.getByRole("heading", { name: "Latest changes" }).waitFor();
+        await expectChange();
+
+        await visit("timeline?namespace=shop&hours=24");
+        await page.getByText("This API server stores no history").waitFor();
+        await page.getByRole("button", { name: /changes, \d warnings?/ }).click();
+        await page.getByText("FailedScheduling").first().waitFor();
+        await expectChange();
+        await checkAccessibility(page);
+
+        await visit("deployments.apps/shop/web?tab=changes");
+        await page.getByRole("heading", { name: "Changes" }).waitFor();
+        await expectChange();
+
+        if (!isUser) return;
+        await visit("timeline");
+        await page.getByText("Not checked: the deployments: forbidden").waitFor();
+      },
+    );
+  },
+);
