@@ -32,7 +32,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { API_SERVICES } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { type Answer, healthyAnswer, nameOf, withNamespace } from "./answer.js";
+import { type Answer, formatList, healthyAnswer, nameOf, withNamespace } from "./answer.js";
 import { explain } from "./explain.js";
 import type { Facts } from "./facts.js";
 import { agoText } from "./moment-text.js";
@@ -40,6 +40,8 @@ import { subjectOf } from "./subjects.js";
 
 /** After this time, a job or pod that has failed is only a remark. */
 const FAILURE_SHOWN_MS = 24 * 3_600_000;
+/** Maximum number of unreadable custom kinds that get a line each. */
+const MAX_UNREAD_KINDS = 3;
 
 /** Causes come before their effects. */
 const RESOURCES: readonly Resource[] = [
@@ -99,10 +101,24 @@ export function explainAll(
   };
   return facts.survey(namespace, () => [
     ...RESOURCES.flatMap(explainEach),
-    ...[...SUPPORTING, ...facts.resources.filter(isCustomResource)]
+    ...[...SUPPORTING, ...chooseCustomResources(facts, namespace)]
       .flatMap(explainEach)
       .filter(({ isWell }) => !isWell),
   ]);
+}
+
+/** Leaves out the unreadable kinds if there are many, and names them in one line. */
+function chooseCustomResources(facts: Facts, namespace: string | undefined): readonly Resource[] {
+  const all = facts.resources.filter(
+    (one) => isCustomResource(one) && (one.namespaced || namespace === undefined),
+  );
+  const { result: unread, unchecked } = facts.trackUnchecked(() =>
+    all.filter((one) => !facts.list(one, namespace)),
+  );
+  if (unchecked.length <= MAX_UNREAD_KINDS) return all;
+  const groups = formatList([...new Set(unread.map(({ group }) => group))]);
+  facts.noteUnchecked(`${unread.length} custom kinds of ${groups}, such as ${unchecked[0]}`);
+  return all.filter((one) => !unread.includes(one));
 }
 
 /** A rule that fails for one object must not hide the answers about all others. */

@@ -14,6 +14,7 @@ import { amountText } from "./amount-text.js";
 import { checkNodes } from "./check-nodes.js";
 import type { NodeFit, PlacementBlocker } from "./check-placement.js";
 import { explainLostVolumes } from "./explain-lost-volumes.js";
+import { explainWithoutNodes } from "./explain-without-nodes.js";
 
 /** Maximum number of solutions. Each one is sufficient on its own. */
 const MAX_WAYS = 3;
@@ -27,12 +28,7 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   }
   const { plugins, told: rules } = rulesFor(pod, facts);
   const placement = checkNodes(facts, pod, plugins.filters);
-  const told = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message;
-  if (!placement) {
-    return problemAnswer(about, `waits for a node${told ? `: ${told}` : ""}`, {
-      field: "spec.nodeName",
-    });
-  }
+  if (!placement) return explainWithoutNodes(pod);
   const { rejection, nodes } = placement;
   if (rejection !== undefined) return problemAnswer(about, `waits for a node: ${rejection}`);
   if (nodes.length === 0) {

@@ -64,9 +64,23 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
   }
   const classes = facts.list(STORAGE_CLASSES);
   const volumes = facts.list(PERSISTENT_VOLUMES);
-  if (!classes || !volumes)
-    return problemAnswer(about, "has no volume yet", { field: "spec.volumeName" });
+  if (!classes || !volumes) return explainByEvents(facts, claim);
   return explainUnbound(facts, claim, { classes, volumes });
+}
+
+/** A user of one namespace sees neither classes nor volumes, but the controllers' events. */
+function explainByEvents(facts: Facts, claim: Stored<PersistentVolumeClaim>): Answer {
+  const about = nameOf("persistentvolumeclaim", claim);
+  const events = facts.events(claim);
+  const last = events.at(-1);
+  if (last?.reason === "WaitForFirstConsumer" || last?.reason === "WaitForPodScheduled")
+    return healthyAnswer(about, "gets its volume when a pod that uses it has a node");
+  const { message } = events.findLast(({ type }) => type === "Warning") ?? last ?? {};
+  const className = classNameOf(claim);
+  return problemAnswer(about, `has no volume${className ? ` of the class ${className}` : ""} yet`, {
+    field: "spec.volumeName",
+    ...(message && { evidence: [message] }),
+  });
 }
 
 function explainMissingVolume(
@@ -98,8 +112,10 @@ function deletedClaimHelp(
 ): readonly string[] {
   const end = `kubectl delete ${withNamespace(users.join(" "), claim)}`;
   const name = claim.spec?.volumeName;
-  const volume = name ? facts.get(PERSISTENT_VOLUMES, { name }) : undefined;
-  if (volume?.spec?.persistentVolumeReclaimPolicy !== "Delete") return [end];
+  const volume = name ? facts.find(PERSISTENT_VOLUMES, { name }) : "absent";
+  if (volume === "absent") return [end];
+  // A volume that the user may not read may be deleted, too.
+  if (volume && volume.spec?.persistentVolumeReclaimPolicy !== "Delete") return [end];
   const patch = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
   return [
     `to keep the data, first: kubectl patch persistentvolume/${name} -p '${patch}'`,
