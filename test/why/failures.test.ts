@@ -5,22 +5,27 @@
 import { missingForImages } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, it } from "vitest";
 import { hasMachines } from "../support/machines.js";
+import { hasOriginalCluster } from "../support/original-cluster.js";
 import { FAILURES } from "./failures/all-failures.js";
-import { FailureCluster } from "./support/failure-cluster.js";
-import { askWhy, findGaps } from "./support/judge.js";
+import { FailureCluster, type Plane } from "./support/failure-cluster.js";
+import { askWhy, findGaps, judgeOnOriginal } from "./support/judge.js";
 import { plantFailure, plantHealthyTwin } from "./support/plant.js";
 
 const isHealthy = process.env["WHY_HEALTHY"] === "true";
 const missing = missingForImages(process.env);
 if (missing !== undefined) console.log(`skipped: needs ${missing}`);
 
-describe.skipIf(missing !== undefined || !hasMachines())("sagong why", () => {
+/** The twins of autoscalers need a metrics server, which the original lacks. */
+const planes: Plane[] =
+  !isHealthy && hasOriginalCluster() ? ["Sagong", "the original"] : ["Sagong"];
+
+describe.skipIf(missing !== undefined || !hasMachines()).each(planes)("why on %s", (plane) => {
   let cluster: FailureCluster;
   /** All failures develop side by side, while the tests ask about one after the other. */
   const planted = new Map<string, Promise<void>>();
 
   beforeAll(async () => {
-    cluster = new FailureCluster("Sagong");
+    cluster = new FailureCluster(plane);
     await cluster.start();
     const plant = isHealthy ? plantHealthyTwin : plantFailure;
     for (const failure of FAILURES) planted.set(failure.name, plant(cluster, failure));
@@ -34,6 +39,11 @@ describe.skipIf(missing !== undefined || !hasMachines())("sagong why", () => {
     const title = `${isHealthy ? "finds no problem in the twin of" : "finds"} ${failure.name}`;
     it.concurrent(`${title}: ${failure.title}`, async ({ expect }) => {
       await planted.get(failure.name);
+      const user = cluster.users.get(failure.name);
+      if (user !== undefined) {
+        const kubeconfigs = { administrator: cluster.kubeconfig, user };
+        return expect(await judgeOnOriginal(kubeconfigs, failure)).toEqual([]);
+      }
       const subject = (isHealthy && failure.healthySubject) || failure.subject;
       const answer = await askWhy(cluster.kubeconfig, { ...failure, subject });
       const shown = JSON.stringify(answer, undefined, 2);

@@ -132,6 +132,7 @@ export const WORKLOAD_FAILURES: readonly Failure[] = [
     ),
     subject: "horizontalpodautoscaler/web",
     cause: [/log-shipper/, /request/i],
+    causeOnOriginal: [/metrics API/],
   },
   {
     name: "scale-ref",

@@ -24,6 +24,8 @@ const WAIT_MS = 120_000;
 const SERVICE_ROUTE = ["10.96.0.0/16", "dev", "lo"];
 const FLAGS = ["--single", "--members=1", "--nodes=3", "--network=pods", "--container-runtime=oci"];
 
+export type Plane = "Sagong" | "the original";
+
 export class FailureCluster {
   /** The kubeconfig of each namespace's user. Only the original control plane has them. */
   readonly users: Map<string, string> = new Map();
@@ -33,7 +35,7 @@ export class FailureCluster {
   #registry: ChildProcess | undefined;
   #client: ClusterClient | undefined;
 
-  constructor(plane: "Sagong" | "the original") {
+  constructor(plane: Plane) {
     const command = withOwnFiles(this.#folder, [process.execPath, SAGONG]);
     this.#cluster =
       plane === "Sagong"

@@ -20,6 +20,8 @@ export interface Failure {
   readonly healthySubject?: string;
   /** The first cause must match all of these, without its advice. */
   readonly cause: readonly RegExp[];
+  /** Replaces `cause` on the original control plane. */
+  readonly causeOnOriginal?: readonly RegExp[];
   /** The first cause must match this, with its advice. */
   readonly advice?: RegExp;
 }

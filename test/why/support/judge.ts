@@ -1,6 +1,7 @@
 /** Asks `sagong why`, and compares its first cause with the planted one. */
 import { SAGONG } from "../../support/sagong-program.js";
 import { run } from "../../support/tools.js";
+import { OUT_OF_REACH } from "../failures/out-of-reach.js";
 import type { Failure } from "./failure.js";
 
 /** The program that answers. Another build may answer about this build's cluster. */
@@ -15,6 +16,7 @@ export interface Answer {
   readonly field?: string;
   readonly help?: readonly string[];
   readonly evidence?: readonly string[];
+  readonly unchecked?: readonly string[];
   readonly causes?: readonly Answer[];
 }
 
@@ -27,6 +29,29 @@ export async function askWhy(kubeconfig: string, { name, subject }: Failure): Pr
   const [answer] = [JSON.parse(stdout) as Answer | Answer[]].flat();
   if (!answer) throw new Error(`sagong why ${subject}: no answer`);
   return answer;
+}
+
+/** Asks with both kubeconfigs, and describes the wrong answers. */
+export async function judgeOnOriginal(
+  kubeconfigs: Readonly<Record<keyof typeof OUT_OF_REACH, string>>,
+  failure: Failure,
+): Promise<readonly string[]> {
+  const wrong: string[] = [];
+  for (const who of ["administrator", "user"] as const) {
+    const unread = OUT_OF_REACH[who][failure.name];
+    try {
+      const answer = await askWhy(kubeconfigs[who], failure);
+      if (answer.unchecked?.some((phrase) => unread?.test(phrase))) continue;
+      const gaps = findGaps(answer, {
+        ...failure,
+        cause: failure.causeOnOriginal ?? failure.cause,
+      });
+      if (gaps.length > 0) wrong.push(`${who}: no ${gaps.join(", ")} in ${JSON.stringify(answer)}`);
+    } catch (error) {
+      if (!unread?.test(String(error))) throw error;
+    }
+  }
+  return wrong;
 }
 
 /** Lists what the first cause lacks. Empty if it is the planted one. */
