@@ -55,7 +55,6 @@ describe.skipIf(!findTool("chromium") || !hasOriginalCluster())(
             .getByText(/MODE.*good → bad/)
             .first()
             .waitFor({ state: "attached" });
-          await page.screenshot({ path: `/tmp/original/s${Date.now()}.png` }); //TMP
           expect(await page.getByRole("alert").allInnerTexts()).toEqual([]);
           expect(await page.locator("button", { hasText: NEEDS_HISTORY }).count()).toBe(0);
         };

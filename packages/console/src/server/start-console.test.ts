@@ -68,6 +68,7 @@ describe("startConsole()", () => {
     expect(JSON.parse(text)).toEqual({
       server: "https://cluster",
       version: "v1.36.0",
+      isForeign: true,
       user: "kim",
       namespace: "shop",
     });
