@@ -60,6 +60,7 @@ describe.skipIf(!findTool("chromium") || !hasOriginalCluster())(
         };
         await page.goto(console.address);
         await page.getByRole("heading", { name: "Latest changes" }).waitFor();
+        expect(await page.getByRole("article", { name: "deployment/web" }).count()).toBe(1);
         await expectChange();
 
         await visit("timeline?namespace=shop&hours=24");

@@ -99,11 +99,10 @@ export function explainAll(
       .filter((object) => !isExplainedByOwner(resource, object) && isWanted(resource, object))
       .flatMap((object) => explainOrSkip(facts, resource, object) ?? []);
   };
+  const custom = chooseCustomResources(facts, namespace);
   return facts.survey(namespace, () => [
     ...RESOURCES.flatMap(explainEach),
-    ...[...SUPPORTING, ...chooseCustomResources(facts, namespace)]
-      .flatMap(explainEach)
-      .filter(({ isWell }) => !isWell),
+    ...[...SUPPORTING, ...custom].flatMap(explainEach).filter(({ isWell }) => !isWell),
   ]);
 }
 

@@ -37,7 +37,7 @@ export function LatestChanges({
             <Icon of={kindIcon(kind)} />
             <SubjectLink subject={subject}>{`${kind.toLowerCase()}/${subject.name}`}</SubjectLink>
             <span class="dim">
-              {user}
+              {user ?? "somebody"}
               {time !== undefined && (
                 <>
                   , <Time atMs={Date.parse(time)} />

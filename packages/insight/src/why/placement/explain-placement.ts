@@ -32,7 +32,10 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   const { rejection, nodes } = placement;
   if (rejection !== undefined) return problemAnswer(about, `waits for a node: ${rejection}`);
   if (nodes.length === 0) {
-    return problemAnswer(about, "waits for a node: the cluster has none", { help: ["a node"] });
+    return problemAnswer(about, "waits for a node: the cluster has none", {
+      help: ["a node"],
+      causeKey: "no nodes",
+    });
   }
   const takers = nodes.filter(({ obstacles }) => obstacles.length === 0);
   if (takers.length > 0) {

@@ -15,7 +15,6 @@ export function explainWithoutNodes(pod: Stored<Pod>): Answer {
   const labels = Object.entries(pod.spec?.nodeSelector ?? {}).map((label) => label.join("="));
   const needs = [...amounts, ...(told.includes("node affinity/selector") ? labels : [])];
   const node = needs.length > 0 ? `a node with ${formatList(needs, needs.length)}` : "a node";
-  return problemAnswer(nameOf("pod", pod), `waits for ${node}${told && `: ${told}`}`, {
-    field: "spec.nodeName",
-  });
+  const text = `waits for ${node}${told && `: ${told}`}`;
+  return problemAnswer(nameOf("pod", pod), text, { field: "spec.nodeName", causeKey: text });
 }
