@@ -18,7 +18,7 @@ export const hasObjects: ReadonlySignal<boolean> = computed(() => summary.value?
 export const hasHistory: ReadonlySignal<boolean> = computed(
   () => hasObjects.value && !summary.value?.isForeign,
 );
-/** How often pages read changes without a history. Each read lists many kinds of objects. */
+/** The refresh interval without a history. Each read lists many kinds of objects. */
 export const TRACES_REFRESH_MS = 60_000;
 
 /** Custom types come and go. A change of the page reads them again, at most this often. */

@@ -55,6 +55,7 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   const total = facts.list(NODES)?.length ?? 0;
   const verdict =
     nodes.length < total && told ? { evidence: [...(rules.evidence ?? []), told] } : rules;
+  const told = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message;
   const lost = explainLostVolumes(facts, pod);
   return problemAnswer(
     about,
