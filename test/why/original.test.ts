@@ -3,6 +3,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { hasOriginalCluster, startOriginalCluster } from "../support/original-cluster.js";
 import { FAILURES } from "./failures/all-failures.js";
 import { judgeOnOriginal } from "./support/judge.js";
+import { plantAt } from "./support/plant.js";
 import { Site } from "./support/site.js";
 
 /** These failures need no node. */
@@ -18,8 +19,7 @@ it.skipIf(!hasOriginalCluster())(
       const site = new Site(client, { namespace: failure.name, folder, isHealthy: false });
       await site.open();
       const user = await cluster.addUser(failure.name);
-      await failure.plant(site);
-      await site.until("the symptom shows", () => failure.symptom(site));
+      await plantAt(site, failure);
       return judgeOnOriginal({ administrator, user }, failure);
     });
     expect(await Promise.all(verdicts)).toEqual([[], []]);

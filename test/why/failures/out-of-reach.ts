@@ -8,7 +8,7 @@ export const OUT_OF_REACH: Readonly<Record<"administrator" | "user", Gaps>> = {
   administrator: FOR_ALL,
   user: {
     ...FOR_ALL,
-    "dev-server": /open ports/,
+    "dev-server": /ports on which pods listen/,
     guarded: /validatingwebhookconfigurations: forbidden/,
     maintenance: /nodes "node-3" is forbidden/,
     operator: /rolebindings of operator: forbidden/,

@@ -1,16 +1,24 @@
+import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { FailureCluster } from "./failure-cluster.js";
 import type { Failure } from "./failure.js";
 import type { Site } from "./site.js";
 import { prints } from "./symptoms.js";
 
+const STATEFUL_SETS = { apiVersion: "apps/v1", kind: "StatefulSet", plural: "statefulsets" };
+
 /** Plants the failure, and waits until a user would see it. */
 export async function plantFailure(cluster: FailureCluster, failure: Failure): Promise<void> {
-  const site = await cluster.openSite(failure.name, false);
+  await plantAt(await cluster.openSite(failure.name, false), failure);
+}
+
+export async function plantAt(site: Site, failure: Failure): Promise<void> {
   await failure.plant(site);
   await site.until(
     "the symptom shows",
     async () => (await failure.symptom(site)) && (!failure.isGreen || site.isGreen({ podsMin: 1 })),
   );
+  // A busy controller creates pods some seconds before it writes the first status.
+  await site.until("the workloads have a status", () => haveStatuses(site));
 }
 
 /** Plants the same objects without the mistake, and waits until they work. */
@@ -20,6 +28,17 @@ export async function plantHealthyTwin(cluster: FailureCluster, failure: Failure
   await site.until(
     "everything works",
     async () => (await isWorking(site)) && !(await failure.symptom(site)),
+  );
+}
+
+async function haveStatuses({ client, namespace }: Site): Promise<boolean> {
+  const workloads = [
+    ...(await client.deployments.list({ namespace })),
+    ...(await client.replicaSets.list({ namespace })),
+    ...(await client.resource<StatefulSet>(STATEFUL_SETS).list({ namespace })),
+  ];
+  return workloads.every(
+    ({ metadata, status }) => status?.observedGeneration === metadata.generation,
   );
 }
 

@@ -102,6 +102,8 @@ export function describePodSteps(
   );
   const about = nameOf("pod", pod);
   const isKnown = listenersOf(facts, pod) !== undefined;
+  if (!isKnown)
+    facts.noteUnchecked(`whether ${about} listens on port ${target.port}: its node does not say`);
   const text = `is ready, and ${isKnown ? "listens on" : "gets the requests at"} port ${target.port}`;
   return [...policies, healthyAnswer(about, text)].map((one) =>
     withSubjects(one, service.metadata.namespace),

@@ -29,6 +29,7 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   const { plugins, told: rules } = rulesFor(pod, facts);
   const placement = checkNodes(facts, pod, plugins.filters);
   if (!placement) return explainWithoutNodes(pod);
+  const told = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message;
   const { rejection, nodes } = placement;
   if (rejection !== undefined) return problemAnswer(about, `waits for a node: ${rejection}`);
   if (nodes.length === 0) {
@@ -55,7 +56,6 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   const total = facts.list(NODES)?.length ?? 0;
   const verdict =
     nodes.length < total && told ? { evidence: [...(rules.evidence ?? []), told] } : rules;
-  const told = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message;
   const lost = explainLostVolumes(facts, pod);
   return problemAnswer(
     about,

@@ -63,10 +63,7 @@ export interface UsedPorts {
 /** Undefined if the pod's node does not report them. */
 export function listenersOf(facts: Facts, pod: Stored<Pod>): readonly Listener[] | undefined {
   const { namespace = "", name } = pod.metadata;
-  const listeners = facts.listeners({ node: pod.spec?.nodeName ?? "", namespace, pod: name });
-  if (!listeners && !facts.isSurvey && !facts.isPrediction)
-    facts.noteUnchecked("the open ports of pods: this needs Sagong's node agent, and nodes/proxy");
-  return listeners;
+  return facts.listeners({ node: pod.spec?.nodeName ?? "", namespace, pod: name });
 }
 
 export function declaredPorts({ spec }: Pod): readonly ContainerPort[] {
