@@ -63,7 +63,13 @@ export function comparePods({ code, outcome }, { before, after, applied }) {
  * @param {{ before: Health, after: Health }} health
  */
 export function compareProblems({ outcome }, { before, after }) {
-  const [old, now] = [before.answers.filter(isProblem), after.answers.filter(isProblem)];
+  // Without the volumes, the output says that claims are not predicted.
+  const counts = (/** @type {Answer} */ one) =>
+    isProblem(one) &&
+    !(
+      one.subject?.type === "persistentvolumeclaims" && outcome.unseen.includes("persistentvolumes")
+    );
+  const [old, now] = [before.answers.filter(counts), after.answers.filter(counts)];
   const same = (/** @type {readonly Answer[]} */ all, /** @type {Answer} */ one) =>
     all.find((other) => nameOf(other) === nameOf(one));
   // Without a history, `why` cannot see that pods have old values in their variables.
