@@ -151,7 +151,7 @@ export class Scheduler {
   }
 
   /** Starts the loop. Call it after the informers have synced. */
-  start(fixedPods: readonly Pod[] = []): void {
+  start(fixedPods: readonly PodInfo[] = []): void {
     const { nodes, pods } = this.#dependencies.informers;
     this.#dependencies.informers.syncToCache(this.#cache);
     this.#dependencies.informers.onStorageChange((claim) =>
@@ -161,7 +161,7 @@ export class Scheduler {
       this.#queue.onClusterEvent({ event: "devices-changed" }),
     );
     nodes.onChange((now, before, latest) => this.#onNode(latest.metadata.name, now, before));
-    for (const pod of fixedPods) this.#cache.setPod(pod, pod.spec?.nodeName ?? "");
+    for (const info of fixedPods) this.#cache.setPod(info.pod, info.pod.spec?.nodeName ?? "", info);
     pods.onChange((now, before) => this.#onPod(now, before));
     this.#tasks.run("schedule", () => this.#run());
   }

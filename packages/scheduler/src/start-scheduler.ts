@@ -2,7 +2,6 @@
  * Starts a scheduler that works while it holds its lease. Default name of the lease:
  * `kube-scheduler`.
  */
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   type ComponentDependencies,
   ControllerContext,
@@ -17,6 +16,7 @@ import { DEFAULT_LEADER } from "./config/leader-election.js";
 import type { SchedulerSettings } from "./config/read-configuration.js";
 import { Extenders } from "./extenders/extenders.js";
 import type { Plugins } from "./framework/plugin.js";
+import type { PodInfo } from "./framework/pod-info.js";
 import { DEFAULT_PLUGINS } from "./plugins/default-plugins.js";
 import { type Decision, DEFAULT_SCHEDULER_NAME, type Profile, Scheduler } from "./scheduler.js";
 
@@ -35,7 +35,7 @@ export interface SchedulerOptions {
   /** Resolves in a later turn of the event loop. Default: the event loop of Node.js. */
   readonly nextTurn?: () => Promise<void>;
   /** For simulations: pods that take room on their nodes, but are not on the server. */
-  readonly fixedPods?: readonly Pod[];
+  readonly fixedPods?: readonly PodInfo[];
   /** Called after each search for a node. */
   readonly onDecision?: (decision: Decision) => void;
 }

@@ -23,6 +23,7 @@ import {
   type RestRequest,
 } from "../rest/rest-connection.js";
 import { queryText, resourcePath } from "../rest/rest-path.js";
+import { emptyFieldSets } from "./empty-field-sets.js";
 import { splitLines } from "./split-lines.js";
 
 export interface ListCall {
@@ -32,6 +33,8 @@ export interface ListCall {
   readonly includeObject?: "Object" | undefined;
   /** Makes `list()` ask for the objects' metadata only. */
   readonly onlyMetadata?: boolean | undefined;
+  /** Makes `list()` faster: `managedFields` then have no fields. */
+  readonly withoutFieldSets?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -154,12 +157,15 @@ export class ApiCalls {
     do {
       const path = listPath(resource, call, { limit: CHUNK, continue: next });
       // The server answers a list path with its resource's list.
-      const part = (await this.json({
-        method: "GET",
-        path,
-        signal: call.signal,
-        ...(call.onlyMetadata && { accept: AS_METADATA }),
-      })) as ObjectList<Stored>;
+      const part = (await this.json(
+        {
+          method: "GET",
+          path,
+          signal: call.signal,
+          ...(call.onlyMetadata && { accept: AS_METADATA }),
+        },
+        call.withoutFieldSets ? emptyFieldSets : undefined,
+      )) as ObjectList<Stored>;
       parts.push(part);
       next = part.metadata.continue;
     } while (next);
@@ -261,11 +267,11 @@ export class ApiCalls {
     return this.withOptions({ take });
   }
 
-  async json(request: RestRequest): Promise<unknown> {
+  async json(request: RestRequest, shorten?: (text: string) => string): Promise<unknown> {
     const { take, mapResponse = (response) => response } = this.#options;
     if (take && request.method !== "GET") return take(request);
     const text = await readAnswer(await this.send(request), request);
-    return mapResponse(parseAnswer(text, request));
+    return mapResponse(parseAnswer(shorten?.(text) ?? text, request));
   }
 
   /** Sends any request, and resolves with the body of a successful response as a stream. */

@@ -27,6 +27,7 @@ import { EventRecorder, type RunningComponent } from "@sagong/client/controller"
 import type { Informer } from "@sagong/client/informer";
 import { runScheduler } from "@sagong/scheduler";
 import type { SchedulerSettings } from "@sagong/scheduler/config";
+import type { PodInfo } from "@sagong/scheduler/framework";
 import { AssumedAddresses } from "./assumed-addresses.js";
 import { runAssumedScheduler } from "./assumed-scheduler.js";
 import { createCopyAdmission, loadExpressionCode } from "./copy-admission.js";
@@ -47,7 +48,7 @@ export interface ForkOptions {
   /** Resources that could not be copied. The fork assumes that they allow every pod. */
   readonly unseen?: readonly string[];
   /** Pods that are not in the fork, but take room on its nodes. */
-  readonly fixedPods?: readonly Pod[];
+  readonly fixedPods?: readonly PodInfo[];
   /** Default: no server is asked about new pods. */
   readonly admission?: ServerAdmission;
   /** Turns off the controllers that only Sagong has. */
@@ -152,7 +153,11 @@ export class ClusterFork {
     const unpredicted = new Set<string>();
     const note = (phrase: string): void => void unpredicted.add(phrase);
     const pods = context.informer(PODS);
-    const kubelet = new SimulatedKubelet(context, canStart, fixedPods);
+    const kubelet = new SimulatedKubelet(
+      context,
+      canStart,
+      fixedPods.map(({ pod }) => pod),
+    );
     const controllers = [
       kubelet,
       new SimulatedProvisioner(context, note),

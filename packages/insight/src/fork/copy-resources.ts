@@ -64,7 +64,10 @@ async function listReadable(
 ): Promise<ListResult> {
   const list = async (namespace?: string): Promise<ListResult> => {
     try {
-      return { kind: "all", items: (await calls.list(resource, { namespace })).items };
+      return {
+        kind: "all",
+        items: (await calls.list(resource, { namespace, withoutFieldSets: true })).items,
+      };
     } catch (error) {
       if (!isApiError(error, "Forbidden", "NotFound")) throw error;
       return { kind: "refused", error };

@@ -37,8 +37,12 @@ export class FailingContainers {
 
   /** `pods`: the pods of the original cluster. */
   constructor(pods: readonly Stored<Pod>[]) {
-    const works = pods.flatMap((pod) => containersOf(pod, (status) => status?.ready === true));
-    this.#failures = pods.flatMap((pod) =>
+    const failing = pods.filter(({ status }) => status?.containerStatuses?.some(failureOf));
+    const works =
+      failing.length === 0
+        ? []
+        : pods.flatMap((pod) => containersOf(pod, (status) => status?.ready === true));
+    this.#failures = failing.flatMap((pod) =>
       containersOf(pod, (status) => failureOf(status) !== undefined).flatMap((one) => {
         const { container, status } = one;
         const failure = failureOf(status);

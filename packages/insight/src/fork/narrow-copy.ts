@@ -2,8 +2,17 @@
  * Fits a copy to one change. Apps that the change cannot affect are set aside: the scheduler and
  * `why` see them, but no controller works on them. Secrets and roles are added if they are needed.
  */
-import { keyText, type KubeObject, type ObjectKey, type Resource, SECRETS } from "@sagong/api";
+import {
+  keyText,
+  type KubeObject,
+  type ObjectKey,
+  type Resource,
+  ROOT_CA_NAME,
+  SECRETS,
+} from "@sagong/api";
 import { RESTART_ON_CHANGE, WAIT_FOR } from "@sagong/api/extensions";
+import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
+import { groupBy } from "@sagong/base";
 import { referencesOf } from "../references/references-of.js";
 import {
   type ClusterCopy,
@@ -64,9 +73,16 @@ function setAside(copy: ClusterCopy, targets: readonly ChangeTarget[]): NarrowCo
     resource,
     object,
   }));
-  const isAffected = findAffected(all, changed);
-  const whole = wholeNamespaces(all, [...changed, ...all.filter(isAffected)]);
-  const others = all.filter((one) => APP_KINDS.has(one.resource.kind) && !isAffected(one));
+  const affected = findAffected(all, changed);
+  const active = [...affected.objects];
+  const whole = wholeNamespaces(all, active);
+  const needsSettings =
+    active.some(({ object }) => restarts(object)) || active.concat(all).some(hasParameters);
+  const isOfApp = ({ resource: { kind }, object }: TypedObject): boolean =>
+    kind === "ConfigMap"
+      ? !needsSettings && object.metadata.name !== ROOT_CA_NAME
+      : APP_KINDS.has(kind);
+  const others = all.filter((one) => isOfApp(one) && !affected.objects.has(one));
   const unaffected = new Set(others.map(({ object }) => object.metadata.uid));
   const isAside = ({ metadata }: KubeObject): boolean =>
     unaffected.has(metadata.uid) && !whole.has(metadata.namespace);
@@ -76,19 +92,31 @@ function setAside(copy: ClusterCopy, targets: readonly ChangeTarget[]): NarrowCo
     const isOrphan = ownerReferences.some(({ uid }) => isAside({ metadata: { ...metadata, uid } }));
     return isOrphan ? { ...object, metadata } : object;
   };
+  const split = copy.objects.map((one) => ({ one, sides: groupBy(one.items, isAside) }));
   return {
     ...copy,
-    objects: copy.objects.map((one) => ({
+    objects: split.map(({ one, sides }) => ({
       ...one,
-      items: one.items.filter((object) => !isAside(object)).map(disown),
+      items: (sides.get(false) ?? []).map(disown),
     })),
-    aside: { objects: copy.objects.map((one) => ({ ...one, items: one.items.filter(isAside) })) },
+    aside: { objects: split.map(({ one, sides }) => ({ ...one, items: sides.get(true) ?? [] })) },
     // Gateways and routes are not copied. Their explanations would read unrelated certificates.
     isAffected: (resource, object) =>
       resource.group === "gateway.networking.k8s.io"
-        ? isAffected({ resource, object })
+        ? affected.isUser({ resource, object })
         : !unaffected.has(object.metadata.uid),
   };
+}
+
+function restarts({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[RESTART_ON_CHANGE] !== undefined;
+}
+
+function hasParameters({ resource, object }: TypedObject): boolean {
+  return (
+    resource.kind.endsWith("AdmissionPolicy") &&
+    (object as ValidatingAdmissionPolicy).spec?.paramKind !== undefined
+  ); // Both kinds have the field.
 }
 
 /** A quota counts all objects of its namespace, and a pod may wait for any workload there. */
@@ -117,9 +145,7 @@ async function copySecrets(
     items: object ? [object] : [],
   }));
   const used = [...copy.objects, ...written].flatMap(({ resource, items }: CopiedObjects) =>
-    items
-      .filter(({ metadata }) => metadata.annotations?.[RESTART_ON_CHANGE] !== undefined)
-      .flatMap((object) => referencesOf(resource, object)),
+    items.filter(restarts).flatMap((object) => referencesOf(resource, object)),
   );
   const keys = [...used, ...targets.map(({ resource, key }) => ({ resource, ...key }))]
     .filter(({ resource }) => isSameResource(resource, SECRETS))

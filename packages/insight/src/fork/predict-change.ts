@@ -18,6 +18,7 @@ import {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { hasEnded } from "@sagong/api/types";
+import type { PodInfo } from "@sagong/scheduler/framework";
 import { type Answer, nameOf } from "../why/answer.js";
 import { mergeSimilarAnswers } from "../why/similar-answers.js";
 import { ClusterFork } from "./cluster-fork.js";
@@ -29,6 +30,7 @@ import { changesRights, explainLostRights, readRights } from "./lost-rights.js";
 import { type NarrowCopy, narrowCopy } from "./narrow-copy.js";
 import { type NodeOutcome, nodeOutcomes } from "./outcome/node-outcome.js";
 import { PodChanges } from "./outcome/pod-changes.js";
+import { podInfosOf } from "./outcome/pod-infos.js";
 import {
   compareProblems,
   type ProblemChanges,
@@ -85,6 +87,7 @@ export interface ChangeTarget {
 /** A fork, with the knowledge about its original that decides which pods start. */
 interface Simulation {
   readonly copy: NarrowCopy;
+  readonly fixedPods: readonly PodInfo[];
   readonly admission: ServerAdmission;
   readonly fork: ClusterFork;
   readonly explainer: ForkExplainer;
@@ -96,6 +99,7 @@ interface Simulation {
 export async function predictChange(whole: ClusterCopy, change: Change): Promise<Outcome> {
   const copy = await narrowCopy(whole, change.targets);
   const { outcome, preemptor } = await simulate(copy, change);
+  if (preemptor === -Infinity) return outcome;
   // Pods that were set aside cannot be preempted, so a second run includes all possible victims.
   const victims = copiedPods(copy.aside)
     .filter(({ spec }) => (spec?.priority ?? 0) < preemptor)
@@ -119,8 +123,9 @@ async function simulate(
   change: Change,
 ): Promise<{ readonly outcome: Outcome; readonly preemptor: number }> {
   const pods = copiedPods(copy);
-  const fixedPods = copiedPods(copy.aside).filter((pod) => !hasEnded(pod));
-  const failures = new FailingContainers([...pods, ...fixedPods]);
+  const aside = copiedPods(copy.aside);
+  const fixedPods = podInfosOf(aside.filter((pod) => !hasEnded(pod)));
+  const failures = new FailingContainers([...pods, ...aside]);
   const admission = new ServerAdmission(copy);
   const failing = new Set<string>();
   // The fork calls these functions only while it runs.
@@ -149,7 +154,7 @@ async function simulate(
     }
     for (const template of failingTemplates(others)) failing.add(template);
     await fork.runUntilStable();
-    const simulation = { copy, admission, fork, explainer, failures, failing };
+    const simulation = { copy, fixedPods, admission, fork, explainer, failures, failing };
     const outcome = await applyAndCompare(simulation, change);
     return { outcome, preemptor };
   } finally {
@@ -197,7 +202,7 @@ async function applyAndCompare(simulation: Simulation, change: Change): Promise<
       : nodeOutcomes(
           { nodes: before.nodes, pods: log.before.values() },
           { nodes: after.nodes, pods: log.after.values() },
-          copiedPods(copy.aside),
+          simulation.fixedPods,
         ),
     tookMs: Math.max(0, changedMs - startMs),
     isAtRest,

@@ -27,10 +27,10 @@ export interface ChangedFork {
 export async function findUnpredicted(changed: ChangedFork): Promise<readonly string[]> {
   const { copy, fork, log } = changed;
   const created = [...log.after].flatMap(([uid, pod]) => (log.before.has(uid) ? [] : pod));
-  const running = new Set(
-    [...log.before.values(), ...copiedPods(copy.aside)].filter(isReady).flatMap(imagesOf),
+  const before = [...log.before.values(), ...copiedPods(copy.aside)];
+  const images = [...new Set(created.flatMap(imagesOf))].filter(
+    (image) => !before.some((pod) => runsImage(pod, image)),
   );
-  const images = [...new Set(created.flatMap(imagesOf))].filter((one) => !running.has(one));
   const checks = created.length > 0 ? [...changed.admission.unknown] : [];
   return [
     ...(images.length > 0 ? [`whether new images start: ${formatList(images)}`] : []),
@@ -43,6 +43,11 @@ export async function findUnpredicted(changed: ChangedFork): Promise<readonly st
     ...(copy.incompatible ?? []).map((name) => `the effects of the ${name}`),
     ...fork.unpredicted,
   ];
+}
+
+function runsImage(pod: Pod, image: string): boolean {
+  const lists = [pod.spec?.containers, pod.spec?.initContainers];
+  return lists.some((list) => list?.some((one) => one.image === image)) && isReady(pod);
 }
 
 function imagesOf({ spec }: Pod): readonly string[] {

@@ -30,30 +30,40 @@ export interface TypedObject {
   readonly object: KubeObject;
 }
 
-/** Returns a test that also works for objects outside of `all`. Unsettled objects always count. */
+export interface Affected {
+  readonly objects: ReadonlySet<TypedObject>;
+  /** Whether an object that was not searched names an affected one. */
+  readonly isUser: (other: TypedObject) => boolean;
+}
+
+/** Unsettled objects always count as affected. */
 export function findAffected(
   all: readonly TypedObject[],
   changed: readonly TypedObject[],
-): (one: TypedObject) => boolean {
-  const distinct = [...groupBy(all, likenessOf).values()].flatMap(([first]) => first ?? []);
+): Affected {
+  const groups = groupBy(all, likenessOf);
+  const distinct = [...groups.values()].flatMap(([first]) => first ?? []);
   const listeners = new Map<string, TypedObject[]>();
-  for (const one of all) for (const signal of tiesOf(one)) addToGroup(listeners, signal, one);
-  for (const one of all) addToGroup(listeners, nodeSignalOf(one), one);
-  for (const one of distinct) for (const signal of usesOf(one)) addToGroup(listeners, signal, one);
+  for (const one of distinct)
+    for (const signal of [...tiesOf(one), ...usesOf(one)]) addToGroup(listeners, signal, one);
+  if (changed.some(({ resource }) => ["Node", "Pod"].includes(resource.kind)))
+    for (const one of all) for (const signal of placesOf(one)) addToGroup(listeners, signal, one);
   const findSelected = createSelectorSearch(distinct);
   const affected = new Set([...changed, ...all.filter(isUnsettled)]);
+  const written = new Set(changed);
   const sent = new Set<string>();
   for (const one of affected) {
-    for (const other of findSelected(one)) affected.add(other);
+    const likeness = likenessOf(one);
+    for (const other of groups.get(likeness) ?? []) affected.add(other);
+    const isFirst = groups.delete(likeness) || written.has(one);
+    for (const other of isFirst ? findSelected(one) : []) affected.add(other);
     for (const signal of [...tiesOf(one), ...effectsOf(one)]) {
       if (sent.has(signal)) continue;
       sent.add(signal);
       for (const other of listeners.get(signal) ?? []) affected.add(other);
     }
   }
-  const known = new Set(all);
-  return (one) =>
-    known.has(one) ? affected.has(one) : usesOf(one).some((signal) => sent.has(signal));
+  return { objects: affected, isUser: (other) => usesOf(other).some((signal) => sent.has(signal)) };
 }
 
 /** Equal for the pods of a replica set that have the same labels. One of them stands for all. */
@@ -67,8 +77,11 @@ function signalOf(resource: Resource, { namespace = "", name }: KubeObject["meta
   return `${resource.kind}/${namespace}/${name}`;
 }
 
-function nodeSignalOf({ resource, object }: TypedObject): string {
-  return resource.kind === "Pod" ? signalOf(NODES, { name: (object as Pod).spec?.nodeName }) : ""; // The kind determines the type, in this whole file.
+/** Signals that differ between replicas. */
+function placesOf({ resource, object }: TypedObject): readonly string[] {
+  if (resource.kind !== "Pod") return [];
+  const { metadata, spec } = object as Pod; // The kind determines the type, in this whole file.
+  return [signalOf(resource, metadata), signalOf(NODES, { name: spec?.nodeName })];
 }
 
 /** Signals that an object both sends and listens to. */
@@ -153,11 +166,9 @@ function createSelectorSearch(
     selects: matcherOf(one),
   });
   const namespaces = groupBy(all.map(sidesOf), ({ one }) => one.object.metadata.namespace);
-  const searched = new Set<unknown>();
   return (one) => {
     const { labels, selects } = sidesOf(one);
-    if ((!labels && !selects) || searched.has(likenessOf(one))) return [];
-    searched.add(likenessOf(one));
+    if (!labels && !selects) return [];
     return (namespaces.get(one.object.metadata.namespace) ?? [])
       .filter((it) => (labels && it.selects?.(labels)) || (it.labels && selects?.(it.labels)))
       .map((it) => it.one);

@@ -2,7 +2,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { type Amounts, amountsOf, addAmounts, podRequests } from "@sagong/scheduler/framework";
+import { type Amounts, amountsOf, type PodInfo, podInfoOf } from "@sagong/scheduler/framework";
 
 export interface NodeOutcome {
   readonly node: string;
@@ -22,11 +22,10 @@ export interface ClusterState {
 export function nodeOutcomes(
   before: ClusterState,
   after: ClusterState,
-  fixed: readonly Pod[],
+  fixed: readonly PodInfo[],
 ): readonly NodeOutcome[] {
   const [was, is] = [byName(before.nodes), byName(after.nodes)];
-  const base = requestsOf(fixed, new Map());
-  const [asked, asks] = [requestsOf(before.pods, base), requestsOf(after.pods, base)];
+  const [asked, asks] = [requestsOf(before.pods, fixed), requestsOf(after.pods, fixed)];
   return [...new Map([...was, ...is])].map(([name, node]) => ({
     node: name,
     ...(was.has(name) ? (is.has(name) ? {} : { change: "removed" }) : { change: "added" }),
@@ -40,16 +39,15 @@ function byName(nodes: readonly Stored<Node>[]): ReadonlyMap<string, Node> {
   return new Map(nodes.map((node) => [node.metadata.name, node]));
 }
 
-function requestsOf(
-  pods: Iterable<Pod>,
-  base: ReadonlyMap<string, Amounts>,
-): ReadonlyMap<string, Amounts> {
-  const sums = new Map(base);
-  for (const pod of pods) {
-    const { nodeName } = pod.spec ?? {};
+function requestsOf(pods: Iterable<Pod>, fixed: readonly PodInfo[]): ReadonlyMap<string, Amounts> {
+  const sums = new Map<string, Record<string, number>>();
+  for (const { pod, requests } of [...Array.from(pods, podInfoOf), ...fixed]) {
+    const nodeName = pod.spec?.nodeName;
     if (!nodeName || hasEnded(pod)) continue;
-    const sum = addAmounts(sums.get(nodeName) ?? {}, podRequests(pod));
-    sums.set(nodeName, addAmounts(sum, { pods: 1 }));
+    const sum = sums.get(nodeName) ?? {};
+    for (const name in requests) if (requests[name]) sum[name] = (sum[name] ?? 0) + requests[name];
+    sum["pods"] = (sum["pods"] ?? 0) + 1;
+    sums.set(nodeName, sum);
   }
   return sums;
 }
