@@ -148,7 +148,7 @@ export class RealCluster {
     return [`--kubeconfig=${this.#users.get(user)}`];
   }
 
-  /** Asks `why` as the author of the change. @param {Change} change @returns {Promise<import("./compare.mjs").Health>} */
+  /** Asks `why` as administrator, about the user's namespace or all. @param {Change} change @returns {Promise<import("./compare.mjs").Health>} */
   async readHealth(change) {
     /** @type {readonly import("./compare.mjs").Answer[]} */
     let answers = [];
@@ -157,7 +157,7 @@ export class RealCluster {
     };
     const { code, err } = await this.#run(
       objectCommand({ name: "why", description: "", usage: "", examples: [], run }),
-      await this.#flagsOf(change),
+      [],
     );
     if (code !== 0) throw new Error(`why failed: ${err}`);
     const { namespace = "" } = change;

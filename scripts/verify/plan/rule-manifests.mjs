@@ -11,7 +11,7 @@ export const VERBS = ["get", "list"];
 export const READABLE = ["pods", "services"];
 export const FIELDS = ["colour", "size", "weight"];
 
-/** What policies and webhooks do with pods. @type {Record<string, { op: string, path: string, value: unknown }>} */
+/** The patches of policies and webhooks. @type {Record<string, { op: string, path: string, value: unknown }>} */
 export const PATCHES = {
   harmless: { op: "add", path: "/spec/hostname", value: "changed" },
   settings: {
