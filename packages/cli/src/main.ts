@@ -89,6 +89,13 @@ if (isSupervised || DAEMONS.has(name)) {
 }
 // Tables of a large cluster create much garbage, and V8 would let the heap grow to four times its need.
 if (name === "console") setFlagsFromString("--heap-growing-percent=40");
+if (name === "plan" || name === "what-if") {
+  // These commands keep nearly all that they read, and end before most optimized code pays off.
+  setFlagsFromString("--semi-space-growth-factor=16");
+  setFlagsFromString("--heap-growing-percent=300");
+  // Later versions lack this flag.
+  if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
+}
 const load = COMMANDS.get(name);
 const obstacle = unsupportedPlatformError(name, process.platform, args);
 if (obstacle !== undefined) {
