@@ -29,8 +29,9 @@ export const NODE_NAMES = ["node-1", "node-2", "node-3"];
 const TAINT = "example.com/maintenance";
 const KEYS = ["colour", "limit", "mode"];
 const ONLY_IN_SAGONG = ["wait for a job", "import a Compose project"];
-/** Edits whose outcome depends on nodes, volumes or classes. A user's plan names these as unseen. */
-const UNKNOWN_TO_USERS = /request|large pods|preempt|apart|pin pods|use a claim|daemon set|node/;
+/** Edits whose outcome depends on nodes, volumes or the ingress controller, which a user cannot read. */
+const UNKNOWN_TO_USERS =
+  /request|large pods|preempt|apart|pin pods|use a claim|daemon set|node|network policy/;
 const KINDS_OF_ADMINISTRATORS = /Role|Quota|LimitRange|Widget/;
 
 /**

@@ -10,6 +10,7 @@ import {
   ifFound,
   keyText,
   type KubeObject,
+  NAMESPACES,
   NODES,
   PODS,
   type Resource,
@@ -110,6 +111,8 @@ async function readObjects(sources: ForkSources, question: ObjectQuestion): Prom
   }
   if (isSameResource(resource, CONFIG_MAPS) && question.key.name === ROOT_CA_NAME)
     return { kind: "objects", items: [ROOT_CA] };
+  // A user who may not list namespaces may still read one.
+  if (!isCopied && isSameResource(resource, NAMESPACES)) return readOriginal(question);
   if (!isCopied && !isConfiguration(resource))
     return copy.unseen.includes(resource.resource) ? NOT_COPIED : readOriginal(question);
   const found =
