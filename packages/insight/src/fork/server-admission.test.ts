@@ -41,7 +41,7 @@ describe("predictChange() with the server's dry run", () => {
   });
 
   it("schedules the pods as the server changes them, and asks once for all replicas", async () => {
-    const dryRun = vi.fn(pin);
+    const dryRun = vi.fn<typeof pin>(pin);
     const { waiting, unpredicted } = await outcomeOf({ ...cluster, dryRun }, web);
     expect(waiting).toMatchObject([{ text: "waits for a node: none of 2 nodes accepts it" }]);
     expect(unpredicted).not.toContain(UNKNOWN);
@@ -71,7 +71,7 @@ describe("predictChange() with the server's dry run", () => {
   });
 
   it("rejects if the connection fails", async () => {
-    const dryRun = vi.fn(pin).mockRejectedValue(new Error("reset"));
+    const dryRun = vi.fn<typeof pin>(pin).mockRejectedValue(new Error("reset"));
     await expect(outcomeOf({ ...cluster, dryRun }, web)).rejects.toThrow("reset");
   });
 });
