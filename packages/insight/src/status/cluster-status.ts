@@ -32,7 +32,7 @@ export interface ClusterStatus {
   readonly progressing: readonly Answer[];
   /** Findings that may be intended, and are therefore no incidents. */
   readonly doubts?: readonly Answer[];
-  /** What no status covers, in one phrase. */
+  /** The things that no status covers, in one phrase. */
   readonly notExamined?: string;
   readonly apps: readonly App[];
   /** Undefined for a namespace, and if the user may not read nodes. */

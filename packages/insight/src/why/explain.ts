@@ -69,7 +69,7 @@ import { explainWithoutPods } from "./workloads/explain-without-pods.js";
 import { withManager } from "./owners/with-manager.js";
 import { podTemplate } from "./pods/pod-template.js";
 import { explainAccount } from "./access/explain-account.js";
-import { withLoggedErrors } from "./logs/search-logs.js";
+import { withLoggedErrors } from "./search-logs.js";
 
 type Explain<Result = Answer> = (facts: Facts, object: Stored) => Result;
 

@@ -30,6 +30,6 @@ export function findDoubts(answers: readonly Answer[]): readonly Answer[] {
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }
 
-/** What an answer about several objects never covers. */
+/** The things that an answer about several objects never covers. */
 export const NOT_EXAMINED =
   "the responses and most logs of ready pods, addresses in secrets and files, and objects that seem unused";

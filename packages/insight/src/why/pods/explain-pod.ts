@@ -6,7 +6,6 @@ import { hasFinished, HOST_PROCESS_FORBIDDEN, WAIT_FOR } from "@sagong/api/exten
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";
-import { isTransient } from "../../state/answer-state.js";
 import { accountOf, explainRefusedRequests } from "../access/explain-account.js";
 import {
   type Answer,
@@ -94,7 +93,7 @@ function explainScheduledPod(
   deepen: (answer: Answer) => Answer,
 ): Answer {
   const [failing, ...more] = explainContainerProblems(facts, pod).toSorted(
-    (a, b) => Number(isTransient(a)) - Number(isTransient(b)),
+    (a, b) => Number(a.isTransient ?? false) - Number(b.isTransient ?? false),
   );
   const troubles = [explainNodeProblem(facts, pod), failing && deepen(failing), ...more].filter(
     (one) => one !== undefined,
@@ -106,7 +105,7 @@ function explainScheduledPod(
   const [first, ...others] = troubles.length > 0 ? troubles : explainStartProblems(facts, pod);
   if (!first) return explainLingering(facts, pod) ?? explainGates(facts, pod);
   // A container that is still starting must not hide the lasting problem of another one.
-  const isLasting = others.length > 0 && !isTransient(first);
+  const isLasting = others.length > 0 && !first.isTransient;
   return withCauses(isLasting ? { ...first, isTransient: false } : first, others);
 }
 

@@ -2,10 +2,10 @@
 import { PODS, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
+import { serviceAddressesOf } from "../../references/service-addresses.js";
 import type { Facts } from "../facts.js";
 import type { LoggedError } from "../logs/error-tally.js";
 import { lastErrors } from "../logs/recent-errors.js";
-import { targetsOf } from "../pods/links/pod-targets.js";
 import { onePerOwner } from "./service-pods.js";
 
 const MAX_CLIENTS = 4;
@@ -21,8 +21,8 @@ export function clientErrors(
     ports.flatMap(({ port }) => [`${name}:${port}`, `${spec?.clusterIP}:${port}`]),
   );
   return onePerOwner((facts.list(PODS, namespace) ?? []).filter(isReady))
-    .map((pod) => ({ pod, names: targetsOf(facts, pod).map((one) => one.name) }))
-    .filter(({ names }) => names.length > 0)
+    .map((pod) => ({ pod, names: serviceAddressesOf(pod.spec).map((one) => one.name) }))
+    .toSorted((a, b) => b.names.length - a.names.length)
     .toSorted((a, b) => Number(b.names.includes(name)) - Number(a.names.includes(name)))
     .slice(0, MAX_CLIENTS)
     .flatMap(({ pod }) => lastErrors(facts, pod))

@@ -16,13 +16,13 @@ import {
 } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { formatCount } from "@sagong/base";
-import { type Answer, healthyAnswer, nameOf, withCauses } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { agoText } from "../moment-text.js";
-import { matchedPods } from "../services/service-pods.js";
-import { subjectOf } from "../subjects.js";
-import { podsOf } from "../workloads/owned-pods.js";
-import type { LoggedError } from "./error-tally.js";
+import { type Answer, healthyAnswer, nameOf, withCauses } from "./answer.js";
+import type { Facts } from "./facts.js";
+import { agoText } from "./moment-text.js";
+import { matchedPods } from "./services/service-pods.js";
+import { subjectOf } from "./subjects.js";
+import { podsOf } from "./workloads/owned-pods.js";
+import type { LoggedError } from "./logs/error-tally.js";
 
 const MAX_CONTAINERS = 4;
 /** The containers share these two limits. */
