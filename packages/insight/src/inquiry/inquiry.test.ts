@@ -26,6 +26,7 @@ it.each([
   [["current", "previous"], ["crash", ""], ["crash"]],
   [["current"], ["crash", ""], []],
   [["current"], [], []],
+  [["current", "previous"], ["crash", "unable to retrieve container logs for x"], ["crash"]],
 ] as const)(
   "readReply() picks the right log from the runs %j if they printed %j",
   async (runs, printed, lines) => {

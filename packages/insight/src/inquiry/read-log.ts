@@ -8,6 +8,8 @@ import type { ContainerLog } from "../why/facts.js";
  * them.
  */
 const LOG_LINES = 200;
+/** A kubelet sends this with status 200 if the container was removed. */
+const LOG_IS_GONE = "unable to retrieve container logs for ";
 /** Status codes for a run that never was, or whose log is gone. */
 const NO_SUCH_RUN = [400, 404, 410];
 
@@ -27,7 +29,7 @@ export async function readLog(
     } catch (error) {
       if (!isApiError(error) || !NO_SUCH_RUN.includes(error.code)) throw error;
     }
-    if (found.length > 0) return found;
+    if (found[0] !== undefined && !found[0].startsWith(LOG_IS_GONE)) return found;
   }
   return [];
 }

@@ -35,7 +35,8 @@ const NOT_A_TARGET =
   /listen|bind|advertis|public|external|origin|allowed|proxy|issuer|audience|redirect|callback|virtual/i;
 const SCHEME_PORTS: Readonly<Record<string, number>> = { http: 80, https: 443, ws: 80, wss: 443 };
 /** Schemes whose first part is not a host. */
-const WITHOUT_HOST = /^(?:file|unix|s3a?|gs|az|sqlite\d?|spiffe|oci|docker|vault|env|secret)$/;
+const WITHOUT_HOST =
+  /^(?:file|unix|s3a?|gs|az|sqlite\d?|spiffe|kubernetes|oci|docker|vault|env|secret)$/;
 
 export function serviceAddressesOf(
   spec: PodSpec | undefined,

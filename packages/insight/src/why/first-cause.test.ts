@@ -116,6 +116,11 @@ describe("a crashing container", () => {
     expect(cause?.evidence).toEqual(["no licence"]);
   });
 
+  it("does not take Istio's reference to the owner for an address", () => {
+    const env = [{ name: "ISTIO_META_OWNER", value: "kubernetes://apis/apps/v1/deployments/web" }];
+    expect(JSON.stringify(incidentsOf(web({ env })))).not.toContain("service/apis");
+  });
+
   it("finds a wrong port in a secret", () => {
     expect(causesOf(withSecret("postgres://db:7777"))[0]?.text).toContain(
       "service/db has no such port",
