@@ -131,7 +131,7 @@ export class OriginalCluster {
   async stop(): Promise<void> {
     await this.#client?.close();
     for (const cleanUp of this.#cleanups.splice(0).toReversed()) await cleanUp();
-    await removeFolder(this.folder);
+    removeFolder(this.folder);
   }
 
   async #startApiServer(): Promise<void> {
