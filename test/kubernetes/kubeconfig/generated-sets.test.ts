@@ -48,9 +48,8 @@ describe.skipIf(!kubectl || !canMount)("generated kubeconfigs", () => {
     const theirs = await askKubectl(set).catch((error: unknown) => error);
     const ours = await askSagong(set).catch((error: unknown) => error);
     const isRefusal = ours instanceof Error && REFUSAL.test(ours.name);
-    if (isRefusal && theirs instanceof Error) return;
-    expect(ours).toEqual(theirs);
-    answered++;
+    expect(theirs).toEqual(isRefusal ? expect.any(Error) : ours);
+    if (!isRefusal) answered++;
   });
 
   it("many of the sets above reach a server", () => {

@@ -71,7 +71,7 @@ users:
     renew(1);
     const text = readFileSync(path, "utf8");
     for (const line of own.split("\n")) expect(text).toContain(line);
-    expect(load()).toMatchObject({ server: "https://work.example", skipTlsVerify: true });
+    expect(() => load()).toThrow("users[0].user.token: expected a text"); // YAML reads a number.
     expect(load("sagong").server).toBe("https://127.0.0.1:1");
     renew(1);
     expect(readFileSync(path, "utf8")).toBe(text);

@@ -1,5 +1,10 @@
 /** Selects the cluster and the user of a context, and checks them as client-go does. Pure. */
-import { type Entry, kubeconfigError, type MergedKubeconfig } from "./merge-kubeconfigs.js";
+import {
+  checkEntries,
+  type Entry,
+  kubeconfigError,
+  type MergedKubeconfig,
+} from "./merge-kubeconfigs.js";
 
 export interface ChosenContext {
   readonly name: string;
@@ -21,6 +26,7 @@ export function chooseContext(
   if (!context) throw kubeconfigError(merged, `contexts has no "${name}"`);
   const { cluster: clusterName = "", user: userName = "", namespace, path } = context;
   const cluster = merged.clusters.get(clusterName);
+  checkEntries(context, cluster, merged.users.get(userName));
   if (!cluster) throw kubeconfigError(merged, `clusters has no "${clusterName}"`);
   if (!cluster.server) throw kubeconfigError(cluster, `cluster of context "${name}" has no server`);
   const url = cluster.server.includes("://") ? cluster.server : `http://${cluster.server}`;

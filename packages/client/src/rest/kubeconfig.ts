@@ -68,7 +68,9 @@ export interface KubeconfigSource {
  */
 export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
   const { path, context, readFile = readTextFile, isUntrusted = false } = source;
-  const chosen = chooseContext(mergeKubeconfigs([path], readFile), context);
+  // A mistake in an entry that the user has added must not stop the cluster.
+  const merged = mergeKubeconfigs([path], readFile, { checksUnused: false });
+  const chosen = chooseContext(merged, context);
   const { name, cluster, user } = chosen;
   const powers = {
     exec: user.exec,

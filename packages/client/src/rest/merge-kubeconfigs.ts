@@ -1,6 +1,6 @@
 /**
- * Parses kubeconfig files and merges them by the rules of client-go's `clientcmd`. A wrong type is
- * an error even in an unused entry. Unknown fields are ignored, and null or "" means "not set".
+ * Parses kubeconfig files and merges them by the rules of client-go's `clientcmd`.
+ * Unknown fields are ignored, and null or "" means "not set".
  */
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText, isRecord } from "@sagong/base";
@@ -30,6 +30,8 @@ export interface MergedKubeconfig {
 export type Entry<Kind extends EntryKind> = Decoded<(typeof ENTRIES)[Kind]> & {
   /** The file that defines the entry. */
   readonly path: string;
+  /** Set in place of the fields if one has a wrong type. See `checkEntries`. */
+  readonly problem?: string;
 };
 
 /**
@@ -39,6 +41,7 @@ export type Entry<Kind extends EntryKind> = Decoded<(typeof ENTRIES)[Kind]> & {
 export function mergeKubeconfigs(
   paths: readonly string[],
   readFile: (path: string) => string,
+  { checksUnused = true }: { readonly checksUnused?: boolean } = {},
 ): MergedKubeconfig {
   const files = paths.map((path) => {
     try {
@@ -47,6 +50,8 @@ export function mergeKubeconfigs(
       throw kubeconfigError({ path }, errorText(error));
     }
   });
+  for (const { contexts, clusters, users } of checksUnused ? files : [])
+    checkEntries(...contexts.values(), ...clusters.values(), ...users.values());
   const lastFirst = files.toReversed();
   return {
     path: paths.join(":"),
@@ -57,8 +62,14 @@ export function mergeKubeconfigs(
   };
 }
 
+/** Throws `KubeconfigError` if a field of these entries has a wrong type. */
+export function checkEntries(...entries: readonly (Entry<EntryKind> | undefined)[]): void {
+  for (const entry of entries) if (entry?.problem) throw kubeconfigError(entry, entry.problem);
+}
+
 type EntryKind = keyof typeof ENTRIES;
 
+const ITEM = { name: "text", context: "any", cluster: "any", user: "any" } as const;
 const ENTRIES = {
   context: { cluster: "text", user: "text", namespace: "text" },
   cluster: {
@@ -107,12 +118,16 @@ function parseFile(path: string, text: string): MergedKubeconfig {
   const entriesOf = <Kind extends EntryKind>(kind: Kind): Map<string, Entry<Kind>> => {
     const list = `${kind}s`;
     const entries = new Map<string, Entry<Kind>>();
-    const items = decodeFields(file[list], [{ name: "text", [kind]: ENTRIES[kind] }], list);
-    // The computed key hides the checked types from the compiler.
-    for (const item of items as readonly ({ name?: string } & Record<Kind, Entry<Kind>>)[]) {
-      const { name = "" } = item;
+    const items = decodeFields(file[list], [ITEM], list);
+    for (const [at, { name = "", ...item }] of items.entries()) {
       if (entries.has(name)) throw new Error(`${list} has "${name}" more than once`);
-      entries.set(name, { ...item[kind], path });
+      let fields: object;
+      try {
+        fields = decodeFields(item[kind], ENTRIES[kind as EntryKind], `${list}[${at}].${kind}`);
+      } catch (error) {
+        fields = { problem: errorText(error) };
+      }
+      entries.set(name, { ...fields, path } as Entry<Kind>); // The shape has checked the types.
     }
     return entries;
   };
