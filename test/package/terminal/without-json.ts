@@ -10,5 +10,6 @@ export const WITHOUT_JSON: Readonly<Record<string, string>> = {
     "rollback, backup now, backup restore, backup restore-volumes",
   "It is a test, and its exit code is the result": "backup rehearse",
   "It prints one value": "token create",
+  "It answers a program in JSON-RPC": "mcp",
   "It writes a file in another language": "import, operator, types, completion, envtest",
 };

@@ -143,6 +143,7 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
   "It leaves out names with control characters. test/package/terminal.test.ts plants hostile names":
     "completion",
   "It prints only text of our own": "alerts, kv completion, kv version",
+  "It answers a program in JSON-RPC; test/kubernetes/mcp.test.ts looks for secrets there": "mcp",
   "It prints only numbers, addresses and its own arguments":
     "kv compaction, kv lease, kv endpoint health, kv endpoint hashkv, kv status, kv member add, kv member remove, kv member update, kv member promote, kv alarm, kv downgrade, kv defrag, kv move-leader, kv auth, kv user passwd, kv check, kv migrate, kv follow, kv make-mirror",
   "It prints keys through the printer of kv get": "kv lock, kv elect",
