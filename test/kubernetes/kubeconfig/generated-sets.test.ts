@@ -48,7 +48,7 @@ describe.skipIf(!kubectl || !canMount)("generated kubeconfigs", () => {
     const theirs = await askKubectl(set).catch((error: unknown) => error);
     const ours = await askSagong(set).catch((error: unknown) => error);
     const isRefusal = ours instanceof Error && REFUSAL.test(ours.name);
-    expect(theirs).toEqual(isRefusal ? expect.any(Error) : ours);
+    expect(isRefusal ? "refused" : ours).toEqual(theirs instanceof Error ? "refused" : theirs);
     if (!isRefusal) answered++;
   });
 
