@@ -10,7 +10,6 @@ import { startOriginalCluster } from "../../../test/dist/support/original-cluste
 import { freePorts, supervisedSpawnOptions } from "../../bench/shared/clusters.mjs";
 import { root } from "../../lib/prepare.mjs";
 import { NODE_NAMES } from "./generate-changes.mjs";
-import { volumePolicy } from "./rule-manifests.mjs";
 
 /**
  * @typedef {object} ControlPlane
@@ -73,6 +72,6 @@ export async function startOriginal(index) {
   const [http, https] = await freePorts(2);
   const flags = ["--listen=10.244.255.1", `--http-port=${http}`, `--https-port=${https}`];
   cluster.startComponent("ingress", ["ingress", `--kubeconfig=${cluster.kubeconfig}`, ...flags]);
-  await cluster.client.apply([STORAGE_CLASS, ...volumePolicy()]);
+  await cluster.client.apply([STORAGE_CLASS]);
   return cluster;
 }

@@ -43,27 +43,8 @@ export function validatingPolicy(namespace, apps) {
 /** Changes the pods of `mutated`. @param {string} namespace @param {string} version @param {string} patch */
 export function mutatingPolicy(namespace, version, patch) {
   const { path, value } = PATCHES[patch] ?? {};
-  const match = { resourceRules: NEW_PODS, ...selectorsOf(namespace, "mutated") };
-  return addingPolicy(
-    namespace,
-    version,
-    match,
-    `path: "${path}", value: ${JSON.stringify(value)}`,
-  );
-}
-
-/** Ties Sagong's local volumes to their nodes by label. kube-scheduler ignores their `matchFields`. */
-export function volumePolicy() {
-  const match = { resourceRules: [{ ...NEW_PODS[0], resources: ["persistentvolumes"] }] };
-  const path = "/spec/nodeAffinity/required/nodeSelectorTerms/0/matchExpressions";
-  const names = "object.spec.nodeAffinity.required.nodeSelectorTerms[0].matchFields[0].values";
-  const value = `[{"key": dyn("${HOSTNAME}"), "operator": dyn("In"), "values": dyn(${names})}]`;
-  return addingPolicy("volumes", "v1beta1", match, `path: "${path}", value: ${value}`);
-}
-
-/** @param {string} name @param {string} version @param {object} matchConstraints @param {string} fields */
-function addingPolicy(name, version, matchConstraints, fields) {
-  const expression = `[JSONPatch{op: "add", ${fields}}]`;
+  const matchConstraints = { resourceRules: NEW_PODS, ...selectorsOf(namespace, "mutated") };
+  const expression = `[JSONPatch{op: "add", path: "${path}", value: ${JSON.stringify(value)}}]`;
   const spec = {
     matchConstraints,
     failurePolicy: "Fail",
@@ -72,8 +53,8 @@ function addingPolicy(name, version, matchConstraints, fields) {
   };
   const type = `${ADMISSION}/${version} MutatingAdmissionPolicy`;
   return [
-    manifest(type, name, { spec }),
-    manifest(`${type}Binding`, name, { spec: { policyName: name } }),
+    manifest(type, namespace, { spec }),
+    manifest(`${type}Binding`, namespace, { spec: { policyName: namespace } }),
   ];
 }
 

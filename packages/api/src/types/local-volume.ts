@@ -3,10 +3,14 @@ import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.js"
 import { classNameOf } from "./storage-class-name.js";
 import { LOCAL_PROVISIONER, PROVISIONED_BY, VOLUME_PROTECTION } from "./volume-binding.js";
 
+const HOSTNAME = "kubernetes.io/hostname";
+
 export interface NewVolume {
   readonly name: string;
   readonly path: string;
   readonly nodeName: string;
+  /** kube-scheduler compares only labels with the node affinity of a volume. */
+  readonly nodeLabels?: Readonly<Record<string, string>> | undefined;
   readonly claim: PersistentVolumeClaim;
   readonly reclaimPolicy: string | undefined;
 }
@@ -15,11 +19,16 @@ export function localVolume({
   name,
   path,
   nodeName,
+  nodeLabels,
   claim,
   reclaimPolicy,
 }: NewVolume): PersistentVolume {
   const { metadata, spec } = claim;
   const onNode = { key: "metadata.name", operator: "In", values: [nodeName] };
+  const hostname = nodeLabels?.[HOSTNAME];
+  const onHost = hostname && {
+    matchExpressions: [{ key: HOSTNAME, operator: "In", values: [hostname] }],
+  };
   return {
     metadata: {
       name,
@@ -39,7 +48,7 @@ export function localVolume({
         uid: metadata.uid,
       },
       local: { path },
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchFields: [onNode] }] } },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ ...onHost, matchFields: [onNode] }] } },
     },
   };
 }

@@ -72,8 +72,9 @@ function emptyVolumeHelp({ metadata: { namespace, name } }: Pod, claimName: stri
 function nodesOf({ spec }: PersistentVolume): readonly string[] {
   const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   return terms.flatMap(({ matchFields = [], matchExpressions = [] }) =>
-    [...matchFields, ...matchExpressions].flatMap(({ key, operator, values = [] }) =>
-      operator === "In" && (key === "metadata.name" || key === HOSTNAME) ? values : [],
+    (matchFields.length > 0 ? matchFields : matchExpressions).flatMap(
+      ({ key, operator, values = [] }) =>
+        operator === "In" && (key === "metadata.name" || key === HOSTNAME) ? values : [],
     ),
   );
 }

@@ -99,6 +99,10 @@ it("creates the volume that kube-scheduler waits for before binding the pod", as
   };
   await eventually(async () => expect(await claims()).toContain("ahead"));
   expect(await claims()).not.toContain("elsewhere");
+  const [volume] = (await cluster.client.list(PERSISTENT_VOLUMES)).items;
+  expect(volume?.spec?.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions).toEqual([
+    { key: "kubernetes.io/hostname", operator: "In", values: ["node-1"] },
+  ]);
 });
 
 it("deletes only folders that it created, regardless of the path in the volume's spec", async () => {

@@ -16,6 +16,7 @@ import {
   keyOf,
   keyText,
   type KubeObject,
+  NODES,
   type ObjectKey,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
@@ -184,7 +185,10 @@ export class LocalProvisioner {
     if (path === undefined) throw new VolumeError(`"${name}" is not a valid name for a volume`);
     await makeVolumeFolder(path);
     const { reclaimPolicy } = storageClass ?? {};
-    const volume = localVolume({ name, path, claim, reclaimPolicy, nodeName: this.#nodeName });
+    const nodeName = this.#nodeName;
+    const node = await this.#client.get(NODES, { name: nodeName }, { signal });
+    const nodeLabels = node.metadata.labels;
+    const volume = localVolume({ name, path, claim, reclaimPolicy, nodeName, nodeLabels });
     try {
       await this.#client.create(PERSISTENT_VOLUMES, volume, { signal });
       const message = `Successfully provisioned volume ${name}`;
