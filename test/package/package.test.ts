@@ -89,7 +89,7 @@ describe("npm pack", () => {
   it("contains no code of build or test libraries", () => {
     const text = readFileSync(join(root, "dist/LICENCES.txt"), "utf8");
     const inside = [...text.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name = ""]) => name);
-    expect(inside).toContain("yaml");
+    expect(inside).toEqual(expect.arrayContaining(["yaml", "ajv"]));
     const { devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
     expect(inside.filter((name) => name in devDependencies)).toEqual([]);
   });

@@ -20,7 +20,8 @@ export function packageOf(path) {
  * @param {readonly string[]} modules Paths.
  */
 export function licencesOf(root, modules) {
-  const names = new Set(modules.map(packageOf).filter((name) => name !== undefined));
+  const paths = modules.filter(packageOf).flatMap((path) => [path, ...embeddedPaths(path)]);
+  const names = new Set(paths.map(packageOf).filter((name) => name !== undefined));
   const texts = [...names].sort().map((name) => {
     const folder = `${root}node_modules/${name}`;
     const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
@@ -29,4 +30,12 @@ export function licencesOf(root, modules) {
     return `${name} ${version}\n\n${readFileSync(`${folder}/${file}`, "utf8").trim()}\n`;
   });
   return `Parts of these libraries are in the files beside this one.\n\n${texts.join("\n---\n\n")}`;
+}
+
+/**
+ * A library may be a bundle itself. Its bundler names each source file in a comment.
+ * @param {string} path
+ */
+function embeddedPaths(path) {
+  return readFileSync(path, "utf8").match(/(?<=^\/\/#region ).+/gm) ?? [];
 }
