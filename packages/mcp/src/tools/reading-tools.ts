@@ -117,7 +117,13 @@ const get = defineTool({
     const resource = resources.find(type);
     const call = { ...selectors, namespace: allNamespaces ? undefined : namespace };
     // The event of a failed probe quotes its output. Reading the pods lets their secrets be masked.
-    if (resource.kind === "Event") await calls.list(PODS, { namespace: call.namespace });
+    if (resource.kind === "Event")
+      await calls.list(PODS, { namespace: call.namespace }).catch((error: unknown) => {
+        if (!isApiError(error, "Forbidden")) throw error;
+        calls.warn(
+          "pods may not be listed, so their secrets are not masked if an event quotes them",
+        );
+      });
     if (name !== undefined)
       return {
         result: { object: await calls.get(resource, keyIn(namespace, { resource, name })) },
