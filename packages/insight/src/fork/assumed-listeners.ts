@@ -7,7 +7,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { type Answer, nameOf } from "../why/answer.js";
-import type { Listener, Question, Reply } from "../why/facts.js";
+import type { Listener, Question, Reply } from "../why/questions.js";
 
 /** Labels that differ between the pods of one workload. */
 const LABEL_OF_ONE_POD = /(?:-hash|-generation|-uid|pod-name|-index)$/;

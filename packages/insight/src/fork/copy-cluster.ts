@@ -59,7 +59,7 @@ import { readReply } from "../inquiry/inquiry.js";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
 import { isForeignServer } from "../inquiry/is-foreign-server.js";
 import { withName } from "../why/object-index.js";
-import type { Question, Reply } from "../why/facts.js";
+import type { Question, Reply } from "../why/questions.js";
 import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
 import { copyResources, OTHER_NAMESPACES } from "./copy-resources.js";
 

@@ -11,7 +11,8 @@ import { inspectCertificate } from "../inquiry/inspect-certificate.js";
 import { type Answer, nameOf } from "../why/answer.js";
 import { explainAll } from "../why/explain-all.js";
 import { explain } from "../why/explain.js";
-import { type Facts, type Question, questionKey, type Reply } from "../why/facts.js";
+import { type Facts, hasSagongAgent } from "../why/facts.js";
+import { type Question, questionKey, type Reply } from "../why/questions.js";
 import { gatherFacts } from "../why/gather-facts.js";
 import { explainMissingReferences } from "../why/pods/missing-references.js";
 import { mergeSimilarAnswers } from "../why/similar-answers.js";
@@ -121,8 +122,7 @@ export class ForkExplainer {
   #isOnlyInSagong(question: Question): boolean {
     if (!this.#copy.isForeign) return false;
     if (question.kind !== "listeners") return question.kind === "changes";
-    const node = findCopied(this.#copy, NODES, { name: question.of.node });
-    return !node?.status?.nodeInfo?.kubeletVersion.includes("sagong");
+    return !hasSagongAgent(findCopied(this.#copy, NODES, { name: question.of.node }));
   }
 
   readonly #readOriginal = async (question: Question): Promise<Reply> => {

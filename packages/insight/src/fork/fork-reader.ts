@@ -21,7 +21,7 @@ import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { objectEvents } from "@sagong/client/objects";
-import { type PastChange, PLANNED, type Question, type Reply } from "../why/facts.js";
+import { type PastChange, PLANNED, type Question, type Reply } from "../why/questions.js";
 import { inNamespace } from "../why/object-index.js";
 import type { AssumedListeners } from "./assumed-listeners.js";
 import type { ClusterFork } from "./cluster-fork.js";

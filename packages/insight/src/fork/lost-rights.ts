@@ -4,13 +4,11 @@ import {
   CLUSTER_ROLES,
   keyOf,
   keyText,
-  type ObjectKey,
   PODS,
   qualifiedResource,
   type Resource,
   ROLE_BINDINGS,
   ROLES,
-  type Stored,
   type User,
 } from "@sagong/api";
 import { accountUser } from "@sagong/api/access";
@@ -20,6 +18,7 @@ import { hasEnded } from "@sagong/api/types";
 import { findUncoveredRules, RbacPolicy } from "@sagong/apiserver";
 import { assertDefined, groupBy } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
+import { accountOf } from "../why/access/explain-account.js";
 import { type Answer, formatList, problemAnswer } from "../why/answer.js";
 import { withSubjects } from "../why/subjects.js";
 import { copiedItems, copiedPods } from "./copy-cluster.js";
@@ -90,10 +89,6 @@ export async function explainLostRights(
 function usesToken(pod: Pod): boolean {
   const sources = (pod.spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
   return !hasEnded(pod) && sources.some(({ serviceAccountToken }) => serviceAccountToken);
-}
-
-function accountOf({ metadata: { namespace }, spec }: Stored<Pod>): ObjectKey {
-  return { namespace, name: spec?.serviceAccountName ?? "default" };
 }
 
 /** Returns phrases such as `get/list pods in shop`. */

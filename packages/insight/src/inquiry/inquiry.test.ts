@@ -1,7 +1,7 @@
 import { ApiError, badRequest } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import type { ContainerLog } from "../why/facts.js";
+import type { ContainerLog } from "../why/questions.js";
 import { readReply } from "./inquiry.js";
 
 /** Reads the log of a container whose runs have printed these texts. */

@@ -3,10 +3,11 @@ import { PODS } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { type ObjectSession, splitLines } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
-import type { LogSearch, Reply } from "../why/facts.js";
+import type { LogSearch, Reply } from "../why/questions.js";
 import { ErrorTally } from "../why/logs/error-tally.js";
 
-const TIMEOUT_MS = 5_000;
+/** A busy node can be silent for several seconds. */
+const TIMEOUT_MS = 15_000;
 
 /** Never rejects: a log that cannot be read must not hide the rest of an answer. */
 export async function readErrors(

@@ -5,7 +5,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type ApiCalls, objectEvents, startDeadline } from "@sagong/client/objects";
 import { inspectCertificate } from "../inquiry/inspect-certificate.js";
 import { readNodeHeadroom } from "../inquiry/read-node-room.js";
-import type { Question, Reply } from "../why/facts.js";
+import type { Question, Reply } from "../why/questions.js";
 import { gatherFacts } from "../why/gather-facts.js";
 import type { Problem } from "./plan-deliveries.js";
 import { findProjectProblems, type Project } from "./project-problems.js";

@@ -1,7 +1,8 @@
 /** Finds out whether a server is lost, or its disk is filling. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import type { Facts, NodeHeadroom } from "../why/facts.js";
+import type { Facts } from "../why/facts.js";
+import type { NodeHeadroom } from "../why/questions.js";
 import { explainNodeReadiness } from "../why/nodes/explain-node.js";
 import { amountText } from "../why/placement/amount-text.js";
 import { nameOf, problemAnswer } from "../why/answer.js";

@@ -13,7 +13,10 @@ interface ComponentStatusList {
 /** kube-apiserver looks for the other components on its own machine, where they often do not run. */
 const LOCAL_PROBE = /Get "?https?:\/\/127\.0\.0\.1:102\d\d\//;
 
-export async function explainComponents({ calls }: ObjectSession): Promise<readonly Answer[]> {
+export async function explainComponents(
+  { calls }: ObjectSession,
+  onUnchecked: (phrase: string) => void,
+): Promise<readonly Answer[]> {
   const path = "/api/v1/componentstatuses";
   try {
     // The server warns that this type is deprecated. The server also defines the response's format.
@@ -26,6 +29,7 @@ export async function explainComponents({ calls }: ObjectSession): Promise<reado
         : [];
     });
   } catch (error) {
+    if (isApiError(error, "Forbidden")) onUnchecked("the control plane: forbidden");
     if (isApiError(error)) return []; // The user lacks the right, or the state is in the past.
     throw error;
   }

@@ -3,7 +3,7 @@ import type { Resource } from "@sagong/api";
 import { SERVICE_REVISION, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import { fieldChangeText } from "@sagong/api/patch";
 import type { AnswerSubject, ChangeSource } from "../why/answer.js";
-import type { PastChange } from "../why/facts.js";
+import type { PastChange } from "../why/questions.js";
 
 export interface LatestChange {
   readonly subject: AnswerSubject;

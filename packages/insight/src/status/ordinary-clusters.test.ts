@@ -14,7 +14,7 @@ import {
 } from "@sagong/api";
 import { expect, it } from "vitest";
 import { explainAll } from "../why/explain-all.js";
-import type { Reply } from "../why/facts.js";
+import type { Reply } from "../why/questions.js";
 import { CRASHING, NODE, object, READY } from "../why/testing/given-objects.js";
 import { service, shop, type ShopChanges, workload } from "../why/testing/given-shop.js";
 import { explainFirstObject, judgeCluster, NOW } from "../why/testing/why-of.js";

@@ -37,8 +37,11 @@ export async function surveyCluster(session: InquirySession, query: SurveyQuery)
   const pods = maxPods === undefined ? 0 : (counted ?? (await countPods(session, namespace)));
   const isComplete = pods === "forbidden" || pods <= (maxPods ?? 0);
   if (!isComplete) checkWanted?.();
+  const refused: string[] = [];
   const [components, releases, { answers, unseen }] = await Promise.all([
-    query.namespace === undefined ? explainComponents(session) : [],
+    query.namespace === undefined
+      ? explainComponents(session, (phrase) => refused.push(phrase))
+      : [],
     readReleases(session, namespace),
     isComplete
       ? new Inquiry(session).explainAll(namespace)
@@ -55,7 +58,7 @@ export async function surveyCluster(session: InquirySession, query: SurveyQuery)
       ...explainFailedReleases(releases, session.clock.wallMs()),
       ...answers,
     ],
-    unchecked: isRestricted ? [others, ...unseen] : unseen,
+    unchecked: isRestricted ? [others, ...unseen] : [...refused, ...unseen],
     isComplete,
     releases,
   };

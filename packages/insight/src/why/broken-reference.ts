@@ -13,7 +13,8 @@ import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { quoteIfNeeded } from "@sagong/base";
 import type { ObjectReference } from "../references/object-reference.js";
 import { type Answer, problemAnswer } from "./answer.js";
-import type { Facts, PastChange } from "./facts.js";
+import type { Facts } from "./facts.js";
+import type { PastChange } from "./questions.js";
 import { agoText } from "./moment-text.js";
 import { nameHints } from "./name-hints.js";
 

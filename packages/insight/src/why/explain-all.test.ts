@@ -22,7 +22,7 @@ import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
 import { allHelp, type Answer, firstCause } from "./answer.js";
 import { explain } from "./explain.js";
 import { explainAll } from "./explain-all.js";
-import type { Reply } from "./facts.js";
+import type { Reply } from "./questions.js";
 import { object, READY, sentencesOf } from "./testing/given-objects.js";
 import {
   configMap,

@@ -5,7 +5,7 @@ import { isTransient } from "../state/answer-state.js";
 import { allHelp } from "./answer.js";
 import { explainAll } from "./explain-all.js";
 import { explain } from "./explain.js";
-import type { Reply } from "./facts.js";
+import type { Reply } from "./questions.js";
 import { managerOf, managerText } from "./owners/manager-of.js";
 import { NODE, object, ownerMetadata } from "./testing/given-objects.js";
 import { shop } from "./testing/given-shop.js";

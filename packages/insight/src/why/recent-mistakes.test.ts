@@ -14,7 +14,7 @@ import { allHelp, type Answer, firstCause } from "./answer.js";
 import { explain } from "./explain.js";
 import { explainAll } from "./explain-all.js";
 import { explainUrl } from "./explain-url.js";
-import type { PastChange, Reply } from "./facts.js";
+import type { PastChange, Reply } from "./questions.js";
 import { findStaleWorkloads } from "./pods/links/stale-variables.js";
 import { object, READY, sentencesOf } from "./testing/given-objects.js";
 import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.js";

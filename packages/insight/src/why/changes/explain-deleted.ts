@@ -1,7 +1,8 @@
 /** Explains an object that no longer exists. Pure. */
 import type { ObjectKey, Resource } from "@sagong/api";
 import { type Answer, problemAnswer, withoutHelp } from "../answer.js";
-import type { Facts, PastChange } from "../facts.js";
+import type { Facts } from "../facts.js";
+import type { PastChange } from "../questions.js";
 import { agoText } from "../moment-text.js";
 import { subjectOf } from "../subjects.js";
 

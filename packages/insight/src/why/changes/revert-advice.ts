@@ -2,7 +2,8 @@
 import type { KubeObject } from "@sagong/api";
 import { quoteIfNeeded } from "@sagong/base";
 import { withNamespace } from "../answer.js";
-import type { Facts, PastChange } from "../facts.js";
+import type { Facts } from "../facts.js";
+import type { PastChange } from "../questions.js";
 import { type Manager, managerOf, managerText } from "../owners/manager-of.js";
 import { helmRevisionsOf } from "./helm-revisions.js";
 

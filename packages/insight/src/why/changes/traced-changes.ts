@@ -15,7 +15,8 @@ import {
 } from "@sagong/api";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
 import { revisionOf } from "@sagong/api/types";
-import type { Facts, PastChange } from "../facts.js";
+import type { Facts } from "../facts.js";
+import type { PastChange } from "../questions.js";
 import { type FieldOwner, fieldOwnersOf, fieldWritesOf } from "./field-writes.js";
 
 export const UNKNOWN_AUTHOR = "an unknown program";

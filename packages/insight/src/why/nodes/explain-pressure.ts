@@ -6,7 +6,8 @@ import type { Stored } from "@sagong/api";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts, NodeHeadroom, PodUsage, HeadroomSignal } from "../facts.js";
+import type { Facts } from "../facts.js";
+import type { NodeHeadroom, PodUsage, HeadroomSignal } from "../questions.js";
 import { amountText } from "../placement/amount-text.js";
 
 interface Pressure {

@@ -26,7 +26,8 @@ import {
   withNamespace,
   withoutHelp,
 } from "../answer.js";
-import type { Facts, LogRun } from "../facts.js";
+import type { Facts } from "../facts.js";
+import type { LogRun } from "../questions.js";
 import { transientFor } from "../unobserved-change.js";
 import type { Symptom } from "./change-relevance.js";
 import {

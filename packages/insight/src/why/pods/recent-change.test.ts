@@ -3,7 +3,7 @@ import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { changedFields } from "@sagong/api/patch";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
-import type { PastChange } from "../facts.js";
+import type { PastChange } from "../questions.js";
 import { object } from "../testing/given-objects.js";
 import { explainFirstObject } from "../testing/why-of.js";
 

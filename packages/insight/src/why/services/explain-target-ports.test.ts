@@ -1,7 +1,7 @@
 import { SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { Listener } from "../facts.js";
+import type { Listener } from "../questions.js";
 import { explainFirstObject } from "../testing/why-of.js";
 
 const POD: Pod = {

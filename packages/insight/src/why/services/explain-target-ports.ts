@@ -5,7 +5,8 @@ import type { ContainerPort, Pod, Service, ServicePort } from "@sagong/api/gen/c
 import { portsOf } from "@sagong/api/types";
 import { hostAndPort } from "@sagong/base";
 import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import type { Facts, Listener } from "../facts.js";
+import type { Facts } from "../facts.js";
+import type { Listener } from "../questions.js";
 import { onePerOwner } from "./service-pods.js";
 import { judgeSuspicion } from "../logs/recent-errors.js";
 import { clientErrors } from "./client-errors.js";

@@ -1,7 +1,8 @@
 import { backupCondition, type BackupState } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.js";
-import { Facts, type Reply } from "../facts.js";
+import { Facts } from "../facts.js";
+import type { Reply } from "../questions.js";
 import { explainClaim } from "./explain-claim.js";
 
 const HOUR_MS = 3_600_000;

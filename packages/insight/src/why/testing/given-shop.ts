@@ -13,7 +13,8 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import type { CertificateDetails, PastChange } from "../facts.js";
+import type { CertificateDetails } from "../facts.js";
+import type { PastChange } from "../questions.js";
 import { NODE, object, READY } from "./given-objects.js";
 import { type GivenCluster, NOW } from "./why-of.js";
 

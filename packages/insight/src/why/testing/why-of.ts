@@ -11,16 +11,15 @@ import {
 import type { Event } from "@sagong/api/gen/core-v1";
 import type { Answer } from "../answer.js";
 import { explain } from "../explain.js";
-import {
-  Facts,
-  type FactsContext,
-  type Listener,
-  type NodeHeadroom,
-  type PastChange,
-  type PastEdit,
-  type Question,
-  type Reply,
-} from "../facts.js";
+import { Facts, type FactsContext } from "../facts.js";
+import type {
+  Listener,
+  NodeHeadroom,
+  PastChange,
+  PastEdit,
+  Question,
+  Reply,
+} from "../questions.js";
 import { ErrorTally } from "../logs/error-tally.js";
 
 export interface GivenCluster {

@@ -5,7 +5,7 @@ import { DEPLOYMENTS, type KubeObject } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.js";
-import type { PastChange } from "../facts.js";
+import type { PastChange } from "../questions.js";
 import { explainFirstObject } from "../testing/why-of.js";
 
 const WEB = {
