@@ -168,9 +168,13 @@ async function read(session: ObjectSession, question: Question): Promise<Reply> 
   const { calls } = session;
   switch (question.kind) {
     case "list": {
-      const { resource, ...call } = question;
-      const onlyMetadata = resource.group === "" && resource.kind === SECRETS.kind;
-      const { items } = await calls.list(resource, { ...call, onlyMetadata });
+      const { resource, onlyLabels, ...call } = question;
+      const onlyMetadata = onlyLabels || (resource.group === "" && resource.kind === SECRETS.kind);
+      const { items } = await calls.list(resource, {
+        ...call,
+        onlyMetadata,
+        withoutFieldSets: onlyLabels,
+      });
       return { kind: "objects", items };
     }
     case "object":

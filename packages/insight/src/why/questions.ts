@@ -15,6 +15,8 @@ import type { LoggedError } from "./logs/error-tally.js";
 export interface ListFilter {
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
+  /** Whether names and labels are enough. */
+  readonly onlyLabels?: boolean;
 }
 
 export type Question =
@@ -152,7 +154,9 @@ export function questionKey(question: Question): string {
   switch (question.kind) {
     case "list": {
       const { resource, namespace = "all namespaces", fieldSelector, labelSelector } = question;
-      const filter = [fieldSelector, labelSelector].filter(Boolean).join(" and ");
+      const filter = [fieldSelector, labelSelector, question.onlyLabels && "only labels"]
+        .filter(Boolean)
+        .join(" and ");
       return `${qualifiedResource(resource)} in ${namespace}${filter && ` with ${filter}`}`;
     }
     case "object":

@@ -59,7 +59,7 @@ export function explainNoEndpoints(
     return explainSelector(
       about,
       Object.entries(spec?.selector ?? {}),
-      facts.list(PODS, metadata.namespace) ?? [],
+      facts.list(PODS, metadata.namespace, { onlyLabels: true }) ?? [],
     );
   if (ready.length === 0) {
     return problemAnswer(about, `has ${formatCount(matched.length, "pod")}, but none is ready`, {
