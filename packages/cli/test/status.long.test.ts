@@ -93,6 +93,10 @@ it.each([
 ])("sagong %s --exit-code ends with 3 only if something is wrong", async (_name, command) => {
   expect((await healthy.run(command, "--exit-code")).code).toBe(0);
   expect((await broken.run(command, "--exit-code")).code).toBe(3);
+  expect(await cluster.run(command, "-n defualt --exit-code")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('"defualt" not found'),
+  });
 });
 
 it("sagong status shows the incident, the apps and the latest changes", async () => {

@@ -53,7 +53,7 @@ async function status(
 ): Promise<void> {
   const { io, calls, server, clock } = session;
   const [{ status: found }, usage] = await Promise.all([
-    readClusterStatus(session, { namespace, maxPods: MAX_PODS }),
+    readClusterStatus(session, { namespace, maxPods: MAX_PODS, isStrict: true }),
     namespace === undefined ? readClusterUsage(calls) : undefined,
   ]);
   const unchecked = new Set(found.unchecked);

@@ -58,6 +58,16 @@ describe("predictChange()", () => {
     expect((await outcomeOf(cluster, change, put(DEPLOYMENTS, web("none:2")))).breaks).toEqual([]);
   });
 
+  it("advises no restart of pods that could not start again", async () => {
+    const env = [{ name: "A", valueFrom: { configMapKeyRef: { name: "settings", key: "a" } } }];
+    const web = deployment(1, { spec: { containers: [{ ...CONTAINERS[0], env }] } });
+    const copy = await clusterWith([CONFIG_MAPS, settings({ a: "1" })], [DEPLOYMENTS, web]);
+    const cluster = { ...copy, wallMs: copy.wallMs + 5_000 };
+    const { breaks } = await outcomeOf(cluster, put(CONFIG_MAPS, settings({ b: "1" })));
+    expect(JSON.stringify(breaks)).toContain("could not start again");
+    expect(JSON.stringify(breaks)).not.toContain("rollout restart");
+  });
+
   it("does not break a service by a rollout if the nodes may not be read", async () => {
     const cluster = await clusterWith([DEPLOYMENTS, deployment(1)], [SERVICES, service("web")]);
     const change = put(DEPLOYMENTS, deployment(1, { image: "none:2" }));

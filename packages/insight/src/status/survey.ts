@@ -1,5 +1,5 @@
 /** Explains everything that may be wrong in a cluster or namespace. */
-import { isApiError, PODS } from "@sagong/api";
+import { isApiError, NAMESPACES, PODS } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
 import { Inquiry } from "../inquiry/inquiry.js";
@@ -13,6 +13,8 @@ export interface SurveyQuery {
   readonly namespace?: string | undefined;
   /** With more pods than this, only some objects that look unhealthy are explained. Default: no limit. */
   readonly maxPods?: number | undefined;
+  /** Whether a missing or forbidden namespace is an error, and not an empty survey. */
+  readonly isStrict?: boolean;
   /** Called between the steps of a survey with more than `maxPods` pods. An error ends the survey. */
   readonly checkWanted?: (() => void) | undefined;
 }
@@ -50,6 +52,8 @@ export async function surveyCluster(session: InquirySession, query: SurveyQuery)
           explainUnhealthy(session, { namespace, pods, checkWanted }),
         ),
   ]);
+  if (query.isStrict && answers.length === 0 && namespace !== undefined)
+    await requireReadable(session, namespace);
   const others = `other namespaces than ${session.namespace}: permission is missing`;
   return {
     namespace,
@@ -62,6 +66,13 @@ export async function surveyCluster(session: InquirySession, query: SurveyQuery)
     isComplete,
     releases,
   };
+}
+
+async function requireReadable({ calls }: ObjectSession, namespace: string): Promise<void> {
+  await calls.json({ method: "GET", path: `${resourcePath(PODS, { namespace })}?limit=1` });
+  await calls.get(NAMESPACES, { name: namespace }).catch((error: unknown) => {
+    if (!isApiError(error, "Forbidden")) throw error; // Many users may not read their own namespace.
+  });
 }
 
 /** Asks for one pod. The server says how many follow. */

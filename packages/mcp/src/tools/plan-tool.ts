@@ -31,7 +31,7 @@ export function planTool(changes: AgentChanges | undefined): Tool {
   return defineTool({
     name: "plan",
     description:
-      "Predicts what applying manifests would do: changed fields, pods, what breaks and what is repaired. Changes nothing. Send whole objects, as for kubectl apply. You may edit the result of get: a hidden value that you leave in place stays as it is.",
+      "Predicts what applying manifests would do: changed fields, pods, what breaks and what is repaired. Changes nothing. Send whole objects, as for kubectl apply. Prefer the user's files. You may also edit the result of get: a hidden value that you leave in place stays as it is.",
     access: "dry-run",
     inputSchema: z.strictObject({
       manifests: z

@@ -112,11 +112,13 @@ function explainScheduledPod(
 /** A ready pod has a problem if it could not start again, cannot reach what it needs, or has old settings. */
 function explainReady(facts: Facts, pod: Stored<Pod>): Answer {
   const mayUseApi = !facts.isSurvey && (facts.searchesLogs || accountOf(pod).name !== "default");
+  const nextStart = explainNextStart(facts, pod);
   const found = [
-    ...explainNextStart(facts, pod),
+    ...nextStart,
     ...explainTargets(facts, pod),
     ...(mayUseApi ? explainRefusedRequests(facts, pod) : []),
-    ...explainStaleVariables(facts, pod),
+    // The advice for old values is a restart.
+    ...(nextStart.every(({ isWell }) => isWell) ? explainStaleVariables(facts, pod) : []),
     ...explainStaleAddresses(facts, pod),
   ];
   const remarks = found.filter(({ isWell }) => isWell);
