@@ -186,7 +186,7 @@ describe("OpenAPI v2", () => {
 describe("health, version and metrics", () => {
   it("serves version and health to clients without a certificate", async () => {
     const version = await server.send({ path: "/version", as: "nobody" });
-    expect(version.json()).toMatchObject({ major: "1", minor: "36" });
+    expect(version.json()).toMatchObject({ major: "1", minor: "37" });
     for (const path of ["/healthz", "/livez", "/readyz", "/readyz/etcd", "/livez/ping"])
       expect(await server.send({ path, as: "nobody" })).toMatchObject({ status: 200, text: "ok" });
     const verbose = await server.send({ path: "/readyz?verbose", as: "nobody" });

@@ -8,4 +8,4 @@ export const SAGONG_COMMIT = "";
  */
 export const ETCD_API_VERSION = "3.6.0";
 /** The version of Kubernetes whose API and behaviour the API server provides. */
-export const KUBERNETES_VERSION = "1.36.0";
+export const KUBERNETES_VERSION = "1.37.0";

@@ -5,7 +5,7 @@ import { strategicMergePatch } from "./strategic-merge-patch.js";
 
 const schema = new Schema(
   JSON.parse(
-    readFileSync(new URL("../../schema/kubernetes-1.36.json", import.meta.url), "utf8"),
+    readFileSync(new URL("../../schema/kubernetes.json", import.meta.url), "utf8"),
   ) as SchemaFacts,
 );
 const patcherFor =

@@ -33,6 +33,10 @@ export interface FieldFacts {
   /** `merge`, `replace` or `retainKeys`, separated by commas. */
   readonly patchStrategy?: string;
   readonly patchMergeKey?: string;
+  /** The feature gates that Kubernetes' source names for the field, separated by commas. */
+  readonly gate?: string;
+  /** The release whose import added the field to an existing type, such as "1.37". */
+  readonly since?: string;
 }
 
 export interface TypeFacts {
