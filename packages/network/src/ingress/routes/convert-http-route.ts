@@ -22,8 +22,9 @@ import type {
   RequestMatch,
   RouteFilters,
 } from "./route.js";
-import type { ConditionFault } from "./listeners.js";
+import { closedBy, type ConditionFault } from "./listeners.js";
 import type { PatternCompiler } from "./regular-expression.js";
+import { findClosingRuleField } from "./unsupported-fields.js";
 
 const PATTERN = "RegularExpression";
 /** Durations according to GEP-2257: like in Go, but without signs and fractions. */
@@ -37,10 +38,12 @@ const FIELD_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
  * contains the reason.
  */
 export function findUnsupportedPart(
-  { spec }: HTTPRoute,
+  route: HTTPRoute,
   compile: PatternCompiler,
 ): ConditionFault | undefined {
-  for (const [i, rule] of (spec.rules ?? []).entries()) {
+  for (const [i, rule] of (route.spec.rules ?? []).entries()) {
+    const field = findClosingRuleField(route, rule);
+    if (field !== undefined) return closedBy(field);
     const { filters = [] } = rule;
     const at = `spec.rules[${i}]`;
     if (filters.some((one) => one.urlRewrite) && filters.some((one) => one.requestRedirect)) {
@@ -96,8 +99,8 @@ export function hasUnknownFilter({ filters = [], backendRefs = [] }: HTTPRouteRu
 }
 
 /**
- * Whether the filter's type is unknown. Other API servers can have newer definitions, with types
- * such as ExternalAuth.
+ * Whether the filter's type is unknown. Installed definitions can have newer types, such as CORS
+ * and ExternalAuth.
  */
 function isUnknownFilter({ type }: HTTPRouteFilter): boolean {
   return !/^(?:(?:Request|Response)HeaderModifier|RequestMirror|RequestRedirect|URLRewrite)$/.test(

@@ -6,6 +6,7 @@ import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import type { PlannedListener, PlannedParent } from "./gateway-routes.js";
 import type { ConditionFault } from "./listeners.js";
+import { findIgnoredGatewayFields, findIgnoredRouteFields } from "./unsupported-fields.js";
 
 export interface ConditionContext {
   readonly nowText: string;
@@ -13,24 +14,27 @@ export interface ConditionContext {
 }
 
 export function gatewayStatus(
-  { metadata: { generation }, status: before }: Gateway,
+  gateway: Gateway,
   listeners: readonly PlannedListener[],
   { nowText, addresses }: { readonly nowText: string; readonly addresses: readonly string[] },
 ): Gateway["status"] {
-  const context = { nowText, generation };
+  const before = gateway.status;
+  const context = { nowText, generation: gateway.metadata.generation };
   const broken = listeners.find(({ fault }) => fault);
   const isOpen = listeners.some(({ isProgrammed }) => isProgrammed);
   const invalid = { reason: "ListenersNotValid", message: broken?.fault?.message ?? "" };
   const closed = { reason: "Invalid", message: "no listener accepts requests" };
+  const accepted =
+    isOpen && broken
+      ? { ...condition("Accepted", undefined), ...invalid }
+      : condition("Accepted", broken && invalid);
   return {
     addresses: addresses.map((value) => ({
       type: /^[\d.]+$|:/.test(value) ? "IPAddress" : "Hostname",
       value,
     })),
     conditions: mergeConditions(before?.conditions, context, [
-      isOpen && broken
-        ? { ...condition("Accepted", undefined), ...invalid }
-        : condition("Accepted", broken && invalid),
+      withIgnoredFields(accepted, findIgnoredGatewayFields(gateway)),
       condition("Programmed", isOpen ? undefined : closed),
     ]),
     listeners: listeners.map((listener) => ({
@@ -54,12 +58,16 @@ export function gatewayStatus(
 
 /** The route's status. Entries of other controllers are kept. */
 export function routeStatus(
-  { metadata: { generation }, status: before }: HTTPRoute,
+  route: HTTPRoute,
   parents: readonly PlannedParent[],
   nowText: string,
 ): NonNullable<HTTPRoute["status"]> {
+  const { generation } = route.metadata;
+  const ignored = findIgnoredRouteFields(route);
   const [own, others] = [true, false].map((isOwn) =>
-    (before?.parents ?? []).filter((one) => (one.controllerName === CONTROLLER_NAME) === isOwn),
+    (route.status?.parents ?? []).filter(
+      (one) => (one.controllerName === CONTROLLER_NAME) === isOwn,
+    ),
   );
   return {
     parents: [
@@ -70,7 +78,10 @@ export function routeStatus(
         conditions: mergeConditions(
           own?.find((one) => equalTrees(one.parentRef, parentRef))?.conditions,
           { nowText, generation },
-          [condition("Accepted", fault), condition("ResolvedRefs", referenceFault)],
+          [
+            withIgnoredFields(condition("Accepted", fault), ignored),
+            condition("ResolvedRefs", referenceFault),
+          ],
         ),
       })),
     ],
@@ -83,6 +94,12 @@ export function condition(type: string, fault: ConditionFault | undefined): NewC
   return fault
     ? { type, status: "False", ...fault }
     : { type, status: "True", reason: type, message: "" };
+}
+
+function withIgnoredFields(accepted: NewCondition, fields: readonly string[]): NewCondition {
+  if (fields.length === 0) return accepted;
+  const note = `these fields have no effect: ${fields.join(", ")}`;
+  return { ...accepted, message: accepted.message ? `${accepted.message}; ${note}` : note };
 }
 
 /** Merges conditions. The transition time only changes with the status. */

@@ -1,6 +1,6 @@
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import { describe, expect, it } from "vitest";
-import { gatewayStatus } from "./gateway-conditions.js";
+import { gatewayStatus, routeStatus } from "./gateway-conditions.js";
 import { type GatewayObjects, planGateways } from "./gateway-routes.js";
 import { loadPatternCompiler } from "./regular-expression.js";
 import { RouteTable } from "./route-table.js";
@@ -275,5 +275,58 @@ describe("the status of a listener", () => {
     const https = { name: "tls", port: 443, protocol: "HTTPS", tls };
     const { reasons } = statusOf(https, { findCertificateError: () => "nonsense" });
     expect(reasons).toEqual(["Accepted", "Invalid", "InvalidCertificateRef"]);
+  });
+});
+
+describe("fields of newer definitions", () => {
+  const tls = { certificateRefs: [{ name: "cert" }] };
+  const https = { name: "tls", port: 443, protocol: "HTTPS", tls };
+  const clients = { validation: { caCertificateRefs: [{ kind: "ConfigMap", name: "ca" }] } };
+  const options = { "gateway.istio.io/tls-terminate-mode": "MUTUAL" };
+
+  it.each<[object, string, RegExp]>([
+    [{ allowedListeners: { namespaces: { from: "None" } } }, "forward,forward", /^$/],
+    [
+      { allowedListeners: { namespaces: { from: "All" } } },
+      "forward,forward",
+      /no effect: spec.allowedListeners$/,
+    ],
+    [{ tls: { backend: {} } }, "forward,forward", /no effect: spec.tls.backend$/],
+    [{ tls: { frontend: { default: clients } } }, "forward,refuse", /^spec.tls.frontend is not/],
+    [
+      { tls: { frontend: { default: {}, perPort: [{ port: 443, tls: clients }] } } },
+      "forward,refuse",
+      /^spec.tls.frontend is not/,
+    ],
+    [
+      { tls: { frontend: { default: clients, perPort: [{ port: 443, tls: {} }] } } },
+      "forward,forward",
+      /^$/,
+    ],
+    [{ listeners: [{ ...https, tls: { ...tls, options } }] }, "refuse", /tls.options is not/],
+    [{ listeners: [{ ...listener, login: {} }, https] }, "refuse,forward", /\[0].login is not/],
+    [{ firewall: {} }, "refuse,refuse", /^spec.firewall is not/],
+  ])("a gateway with %j has the actions %s", (spec, actions, message) => {
+    const own = gateway({ listeners: [listener, https], ...spec });
+    const { routes, listeners } = plan({ gateways: [own], routes: [route({ rules: [toWeb] })] });
+    const planned = listeners.get("a/edge") ?? [];
+    expect(routes.map(({ action }) => action.type).join()).toBe(actions);
+    expect(planned.map((one) => (one.isProgrammed ? "forward" : "refuse")).join()).toBe(actions);
+    const status = gatewayStatus(own, planned, { nowText: "", addresses: [] });
+    expect(status?.conditions?.[0]?.message).toMatch(message);
+  });
+
+  it.each<[object, string, string]>([
+    [{ retry: { attempts: 2 } }, "forward", "no effect: spec.rules[0].retry"],
+    [{ filters: [{ type: "CORS", cors: {} }] }, "refuse", "CORS is not supported"],
+    [{ filters: [{ type: "ExternalAuth" }] }, "refuse", "ExternalAuth is not supported"],
+    [{ matches: [{ clients: [] }] }, "refuse", "spec.rules[0].matches[0].clients is not"],
+  ])("a rule with %j has the action %s", (rule, type, message) => {
+    const own = route({ rules: [{ ...toWeb, ...rule }] });
+    const { routes, parents } = plan({ routes: [own] });
+    expect(routes).toMatchObject([{ action: { type } }]);
+    const [parent] = routeStatus(own, parents.get("a/web") ?? [], "").parents;
+    expect(parent?.conditions?.[0]?.status).toBe(type === "forward" ? "True" : "False");
+    expect(parent?.conditions?.[0]?.message).toContain(message);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Converts gateways and their attached routes to our routes, and plans their status. A route is
- * served either completely or not at all, and its status names any unsupported part. A rule that
- * uses another controller's filter rejects all requests.
+ * served either completely or not at all, and its status names any unsupported part. A rule or
+ * listener rejects all requests if such a part may restrict access.
  */
 import { GATEWAYS, HTTP_ROUTES, keyOf, keyText, type KubeObject } from "@sagong/api";
 import { acmeRequestsOfGateway } from "@sagong/api/extensions";
@@ -27,6 +27,7 @@ import {
   findUnsupportedPart,
 } from "./convert-http-route.js";
 import {
+  closedBy,
   intersectHostnames,
   entryPointOf,
   findKindFault,
@@ -39,6 +40,7 @@ import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-
 import type { PatternCompiler } from "./regular-expression.js";
 import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.js";
 import { backendProtocolOf } from "./service-endpoints.js";
+import { findClosingListenerField, findClosingRuleField } from "./unsupported-fields.js";
 
 export interface GatewayObjects {
   readonly classes: readonly GatewayClass[];
@@ -82,18 +84,20 @@ export interface GatewayPlan {
 interface OpenListener {
   readonly listener: Listener;
   readonly entry: Entry | undefined;
+  /** Whether the routes of the listener refuse their requests. */
+  readonly isClosed: boolean;
   readonly certificates: readonly CertificateBinding[];
   readonly planned: PlannedListener;
 }
 
 /**
- * Action for a rule with another controller's filter. The filter may restrict access, so the
+ * Action for a rule or listener with an unknown filter or field. It may restrict access, so the
  * requests must not fall through to a broader route.
  */
-const FOREIGN_FILTER: Action = {
+const CLOSED: Action = {
   type: "refuse",
   status: 500,
-  text: "the route has a filter that the gateway cannot apply",
+  text: "the route has a setting or a filter that the gateway cannot apply",
 };
 
 export function planGateways(objects: GatewayObjects): GatewayPlan {
@@ -131,7 +135,7 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
       const fault = findUnsupportedPart(route, objects.compile);
       const own = routesForListeners(route, attached, { ...objects, backends, mirrors });
       if (fault) {
-        routes.push(...own.filter(({ action }) => action === FOREIGN_FILTER));
+        routes.push(...own.filter(({ action }) => action === CLOSED));
         return [{ parentRef, fault, referenceFault }];
       }
       for (const { planned } of attached) planned.attachedRoutes++;
@@ -154,16 +158,19 @@ function openListener(listener: Listener, gateway: Gateway, objects: GatewayObje
   const found = entry === "https" ? certificatesOf(listener, gateway, objects) : [];
   const certificateFault = "reason" in found ? found : undefined;
   const isOpen = typeof entry === "string" && !certificateFault && takesHttpRoutes(listener);
+  const field = findClosingListenerField(gateway, listener);
+  const closure = field === undefined ? undefined : closedBy(field);
   return {
     listener,
+    isClosed: closure !== undefined,
     entry: isOpen ? entry : undefined,
     certificates: "reason" in found ? [] : found,
     planned: {
       name: listener.name,
-      fault: typeof entry === "string" ? undefined : entry,
+      fault: typeof entry === "string" ? closure : entry,
       referenceFault: certificateFault ?? findKindFault(listener),
       takesHttpRoutes: takesHttpRoutes(listener),
-      isProgrammed: isOpen,
+      isProgrammed: isOpen && !closure,
       attachedRoutes: 0,
     },
   };
@@ -213,14 +220,15 @@ function routesForListeners(
   const { namespace = "", name } = keyOf(route);
   const createdAt = route.metadata.creationTimestamp ?? "";
   return (route.spec.rules ?? []).flatMap((rule, index) => {
-    const action = hasUnknownFilter(rule)
-      ? FOREIGN_FILTER
-      : actionOf(rule, {
-          backends: backends[index] ?? [],
-          mirrors: mirrors[index] ?? [],
-        });
+    const action =
+      hasUnknownFilter(rule) || findClosingRuleField(route, rule) !== undefined
+        ? CLOSED
+        : actionOf(rule, {
+            backends: backends[index] ?? [],
+            mirrors: mirrors[index] ?? [],
+          });
     const origin = { namespace, name, createdAt, index };
-    return listeners.flatMap(({ listener, entry }) =>
+    return listeners.flatMap(({ listener, entry, isClosed }) =>
       entry === undefined
         ? []
         : hostsForListener(route, listener).flatMap((host) =>
@@ -229,7 +237,7 @@ function routesForListeners(
               host,
               star: "any labels",
               match,
-              action,
+              action: isClosed ? CLOSED : action,
               origin,
             })),
           ),

@@ -34,6 +34,12 @@ export function entryPointOf({ protocol, port, tls }: Listener): Entry | Conditi
   return { reason: "PortUnavailable", message };
 }
 
+/** The fault of a listener or rule with a field that may restrict access. */
+export function closedBy(field: string): ConditionFault {
+  const message = `${field} is not supported and may restrict access, so requests are refused`;
+  return { reason: "UnsupportedValue", message };
+}
+
 /** Whether HTTPRoutes can attach to the listener, by its protocol and its list of kinds. */
 export function takesHttpRoutes({ protocol, allowedRoutes }: Listener): boolean {
   const kinds = allowedRoutes?.kinds ?? [];
