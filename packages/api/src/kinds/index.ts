@@ -80,7 +80,9 @@ export { type IngressPath, ingressPathsOf, isSamePath } from "./networking/ingre
 export {
   type AnnotationFault,
   type CanarySettings,
+  type CorsSettings,
   isExpressionPath,
+  isWrittenForNginx,
   type NginxSettings,
   parseNginxAnnotations,
   TEMPLATE_VARIABLE,

@@ -39,8 +39,8 @@ export class RouteInformers {
   readonly #namespaces;
   readonly #slices;
   readonly #slicesByLabel;
-  /** Endpoints by service and port. Removed when the service or one of its slices changes. */
-  readonly #endpoints = new Map<string, Map<number | string, ServiceEndpoints>>();
+  /** Endpoints by service, port and protocol. Removed when the service or one of its slices changes. */
+  readonly #endpoints = new Map<string, Map<string, ServiceEndpoints>>();
   /**
    * The same endpoints, keyed by the service objects in routes. This avoids building a string key
    * for each request.
@@ -111,18 +111,21 @@ export class RouteInformers {
     return found;
   }
 
-  #findEndpoints({ namespace, name, port }: ServicePortKey): ServiceEndpoints {
+  #findEndpoints({ namespace, name, port, appProtocol }: ServicePortKey): ServiceEndpoints {
     const key = `${namespace}/${name}`;
-    const known = this.#endpoints.get(key) ?? new Map<number | string, ServiceEndpoints>();
+    const known = this.#endpoints.get(key) ?? new Map<string, ServiceEndpoints>();
     this.#endpoints.set(key, known);
-    const there = known.get(port);
+    const portKey = `${port} ${appProtocol ?? ""}`;
+    const there = known.get(portKey);
     if (there) return there;
     const slices = this.#slicesByLabel.get(labelKey(namespace, [SERVICE_LABEL, name]));
     const [service, home] = [this.#services.get(key), this.#namespaces.get(namespace)];
     const isForbidden =
       service?.spec?.type === "ExternalName" && !(home && allowsExternalBackends(home));
-    const found = isForbidden ? EXTERNAL_FORBIDDEN : serviceEndpoints(service, slices, port);
-    known.set(port, found);
+    const found = isForbidden
+      ? EXTERNAL_FORBIDDEN
+      : serviceEndpoints(service, slices, port, appProtocol);
+    known.set(portKey, found);
     return found;
   }
 

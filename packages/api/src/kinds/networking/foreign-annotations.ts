@@ -93,7 +93,7 @@ export function findForeignSettings(
   return {
     closedBy: [
       ...found.flatMap((one) => (one.type === "close" ? { key: one.key, why: one.why } : [])),
-      ...faults.filter(({ key }) => isAuthKey(key)),
+      ...faults.filter(closesIngress),
       ...(typeof users === "string" ? [{ key: `${NGINX_PREFIX}auth-secret`, why: users }] : []),
       ...(restrictions.length > 0 ? paths : []),
     ],
@@ -102,13 +102,18 @@ export function findForeignSettings(
     needsHttps: found.some(({ type }) => type === "https"),
     ignored: keysOf("ignore"),
     invalid: [
-      ...faults.filter(({ key }) => !isAuthKey(key)),
+      ...faults.filter((fault) => !closesIngress(fault)),
       ...(restrictions.length > 0 ? [] : paths),
     ],
     protectedBy: [...restrictions, ...keysOf("close", "https")],
     nginx,
     users: typeof users === "string" ? undefined : users,
   };
+}
+
+/** A rewrite can confine clients to a part of the service, so it must not be skipped. */
+function closesIngress({ key }: AnnotationFault): boolean {
+  return isAuthKey(key) || key === `${NGINX_PREFIX}rewrite-target`;
 }
 
 function isAuthKey(key: string): boolean {

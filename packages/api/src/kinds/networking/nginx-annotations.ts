@@ -1,6 +1,7 @@
 /** Parses the annotations of ingress-nginx that Sagong's ingress controller applies. */
 import { parseGoBoolean } from "@sagong/base";
 import type { Ingress } from "../../gen/networking-v1.js";
+import { CLASS_ANNOTATION } from "./ingress-rules.js";
 
 export const NGINX_PREFIX = "nginx.ingress.kubernetes.io/";
 
@@ -12,6 +13,12 @@ export interface NginxSettings {
   readonly usesRegex: boolean;
   /** A template for the new path, or for the URL of a redirect. */
   readonly rewriteTarget?: string | undefined;
+  /** A template for the header X-Forwarded-Prefix of rewritten requests. */
+  readonly forwardedPrefix?: string | undefined;
+  readonly upstreamHost?: string | undefined;
+  /** Replaces the `appProtocol` of the service's port. */
+  readonly backendProtocol?: string | undefined;
+  readonly cors?: CorsSettings | undefined;
   readonly basicAuth?: BasicAuthSettings | undefined;
   /** Maximum size of a request's body. Default: no limit. */
   readonly bodyBytes?: number | undefined;
@@ -19,6 +26,13 @@ export interface NginxSettings {
   readonly sendMs?: number | undefined;
   readonly readMs?: number | undefined;
   readonly canary?: CanarySettings | undefined;
+}
+
+export interface CorsSettings {
+  /** Origins in lower case. `*` stands for every origin, or for the first label of a host. */
+  readonly origins: readonly string[];
+  /** The other header fields of responses to these origins. */
+  readonly fields: readonly { readonly name: string; readonly value: string }[];
 }
 
 export interface BasicAuthSettings {
@@ -52,13 +66,18 @@ export interface ParsedNginxAnnotations {
 
 export function parseNginxAnnotations({ metadata }: Ingress): ParsedNginxAnnotations {
   const reader = new AnnotationReader(metadata.annotations ?? {});
+  const rewriteTarget = reader.read("rewrite-target", REWRITE_TARGET);
   const settings = {
     redirect:
       readRedirect(reader, "temporal", 302, 307) ?? readRedirect(reader, "permanent", 301, 308),
     appRoot: reader.read("app-root", APP_ROOT),
     redirectsWww: reader.read("from-to-www-redirect", BOOLEAN) ?? false,
     usesRegex: reader.read("use-regex", BOOLEAN) ?? false,
-    rewriteTarget: reader.read("rewrite-target", REWRITE_TARGET),
+    rewriteTarget,
+    forwardedPrefix: rewriteTarget && reader.read("x-forwarded-prefix", PATH_TEMPLATE),
+    upstreamHost: reader.read("upstream-vhost", AUTHORITY),
+    backendProtocol: reader.read("backend-protocol", BACKEND_PROTOCOL),
+    cors: readCors(reader),
     basicAuth: readBasicAuth(reader, metadata.namespace ?? ""),
     bodyBytes: reader.read("proxy-body-size", SIZE) || undefined,
     connectMs: reader.read("proxy-connect-timeout", TIMEOUT),
@@ -67,6 +86,15 @@ export function parseNginxAnnotations({ metadata }: Ingress): ParsedNginxAnnotat
     canary: readCanary(reader),
   };
   return { settings, faults: reader.faults, used: reader.used };
+}
+
+/** Whether the ingress has an annotation of ingress-nginx, or a class that is named after it. */
+export function isWrittenForNginx({ metadata: { annotations = {} }, spec }: Ingress): boolean {
+  const className = spec?.ingressClassName ?? annotations[CLASS_ANNOTATION] ?? "";
+  return (
+    className.includes("nginx") ||
+    Object.keys(annotations).some((key) => key.startsWith(NGINX_PREFIX))
+  );
 }
 
 /** Whether a path is a regular expression. A path that equals the rewrite target is not rewritten. */
@@ -141,6 +169,24 @@ const FIELD_NAME = matching(
   "a name of letters, digits, dots, hyphens and underscores",
 );
 const TEXT = matching(/^\P{Cc}+$/u, "one line of text");
+const AUTHORITY = matching(/^[\w.-]+(?::\d{1,5})?$/, "a host with an optional port");
+const BACKEND_PROTOCOL = matching(/^(?:http|grpc)s?$/i, "HTTP, HTTPS, GRPC or GRPCS");
+const NAME_LIST = matching(/^[\w*, -]+$/, "names with commas between them");
+const ORIGIN = /^(?:[a-z-]+:\/\/(?:\*\.)?[a-z\d.-]+(?::\d+)?|\*|null)$/;
+const ORIGINS: Format<readonly string[]> = {
+  expected: "* or origins without a path, such as https://example.com, https://*.example.com:8443",
+  parse: (text) => {
+    const origins = text
+      .toLowerCase()
+      .split(/[\s,]+/)
+      .filter(Boolean);
+    return origins.every((origin) => ORIGIN.test(origin)) ? origins : undefined;
+  },
+};
+const CORS_METHODS = "GET, PUT, POST, DELETE, PATCH, OPTIONS";
+const CORS_HEADERS =
+  "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization";
+const CORS_MAX_AGE_SECONDS = 1_728_000;
 const SIZE: Format<number> = {
   expected: "a size such as 512k, 8m or 1g, or 0 for no limit",
   parse: (text) => {
@@ -159,9 +205,13 @@ const REDIRECT_URL: Format<string> = {
   expected: `an http or https URL, with no other variables than $1 to $9, $${URL_VARIABLES.join(", $")}`,
   parse: (text) => (URL_TEMPLATE.test(text) && isTemplate(text, URL_VARIABLES) ? text : undefined),
 };
+const PATH_TEMPLATE: Format<string> = {
+  expected: "a path with no other variables than $1 to $9, $uri and $host",
+  parse: (text) => (/^[/$]/.test(text) && isTemplate(text, ["uri", "host"]) ? text : undefined),
+};
 const REWRITE_TARGET: Format<string> = {
-  expected: `a path with no other variables than $1 to $9, or ${REDIRECT_URL.expected}`,
-  parse: (text) => (/^[/$]/.test(text) && isTemplate(text, []) ? text : REDIRECT_URL.parse(text)),
+  expected: `${PATH_TEMPLATE.expected}, or ${REDIRECT_URL.expected}`,
+  parse: (text) => PATH_TEMPLATE.parse(text) ?? REDIRECT_URL.parse(text),
 };
 
 function readRedirect(
@@ -196,6 +246,24 @@ function readBasicAuth(reader: AnnotationReader, namespace: string): BasicAuthSe
     reader.fail("auth-type", `needs the annotation ${NGINX_PREFIX}auth-secret`);
   if (secretName === undefined) return undefined;
   return { secretName, secretType: secretType === "auth-map" ? secretType : "auth-file", realm };
+}
+
+function readCors(reader: AnnotationReader): CorsSettings | undefined {
+  if (!reader.read("enable-cors", BOOLEAN)) return undefined;
+  const values = {
+    "allow-credentials": (reader.read("cors-allow-credentials", BOOLEAN) ?? true) ? "true" : "",
+    "allow-methods": reader.read("cors-allow-methods", NAME_LIST) ?? CORS_METHODS,
+    "allow-headers": reader.read("cors-allow-headers", NAME_LIST) ?? CORS_HEADERS,
+    "expose-headers": reader.read("cors-expose-headers", NAME_LIST),
+    "max-age": String(reader.read("cors-max-age", wholeNumber(0)) ?? CORS_MAX_AGE_SECONDS),
+  };
+  const fields = Object.entries(values).flatMap(([name, value]) =>
+    value ? { name: `access-control-${name}`, value } : [],
+  );
+  const origins = reader.read("cors-allow-origin", ORIGINS);
+  if (origins) return { origins, fields };
+  // An invalid list allows no origin. ingress-nginx would allow all of them.
+  return reader.textOf("cors-allow-origin") === "" ? { origins: ["*"], fields } : undefined;
 }
 
 function readCanary(reader: AnnotationReader): CanarySettings | undefined {

@@ -242,10 +242,10 @@ export interface AnnotationAnswers {
  * support.
  */
 export function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
-  const { nginx, protectedBy, invalid, ignored } = findForeignSettings(ingress);
+  const { nginx, protectedBy, closedBy, invalid, ignored } = findForeignSettings(ingress);
   const usesExpressions = nginx.usesRegex || nginx.rewriteTarget !== undefined;
   const isPlain =
-    protectedBy.length + invalid.length + ignored.length === 0 &&
+    protectedBy.length + closedBy.length + invalid.length + ignored.length === 0 &&
     !usesExpressions &&
     !nginx.canary &&
     !nginx.redirect;

@@ -76,7 +76,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     this.#endpoint = endpoint;
     this.#options = options;
     const socket = tls
-      ? connectTls({ ...tlsOptionsOf(tls), host, port })
+      ? connectTls({ ...tlsOptionsOf(tls, "http/1.1"), host, port })
       : connect({ host, port, noDelay: true });
     if (tls) socket.setNoDelay();
     this.#socket = socket;
@@ -289,10 +289,13 @@ function closedError(): Error {
 }
 
 /** TLS options for connections to an endpoint. */
-function tlsOptionsOf({ serverName, isVerified }: EndpointTls): ConnectionOptions {
+export function tlsOptionsOf(
+  { serverName, isVerified }: EndpointTls,
+  protocol: "h2" | "http/1.1",
+): ConnectionOptions {
   return {
     rejectUnauthorized: isVerified,
-    ALPNProtocols: ["http/1.1"],
+    ALPNProtocols: [protocol],
     // The server name must not be an IP address (RFC 6066 §3).
     ...(isIP(serverName) === 0 ? { servername: serverName } : {}),
   };

@@ -1,6 +1,6 @@
 /** A request of a client and its response, independent of the HTTP version. */
 import type { Duplex, Readable } from "node:stream";
-import type { Entry } from "../routes/route.js";
+import type { Entry, HeaderChange } from "../routes/route.js";
 import type { ResponseMessage } from "./endpoint-response.js";
 
 /** A request as the client sent it. Its framing and syntax are valid. */
@@ -35,6 +35,8 @@ export interface Exchange extends ReceivedRequest {
    * disconnected.
    */
   onEnd: ((isWhole: boolean) => void) | undefined;
+  /** Changes the response, whether it comes from a pod or from the ingress. */
+  responseHeaders: HeaderChange | undefined;
   /**
    * Sends the response. A second call aborts the first response, so that the client does not trust
    * it.

@@ -1,7 +1,7 @@
 /** A request of a client over HTTP/1.1, and the framing of its response. */
 import { STATUS_CODES } from "node:http";
 import type { Duplex, Readable } from "node:stream";
-import type { Entry } from "../routes/route.js";
+import type { Entry, HeaderChange } from "../routes/route.js";
 import type { StartedBody } from "../http1/incoming-body.js";
 import { fieldsIn } from "../http1/message/field-lines.js";
 import type { Http1RequestHead } from "../http1/message/request-head.js";
@@ -9,6 +9,7 @@ import { chooseUpgrade } from "../http1/message/upgrade-protocol.js";
 import type { BodyFraming } from "../http1/outgoing-body.js";
 import type { ResponseMessage } from "./endpoint-response.js";
 import type { Exchange } from "./exchange.js";
+import { applyHeaderChange } from "./forwarded-headers.js";
 
 /** The connection of an exchange. */
 export interface ExchangeConnection {
@@ -22,6 +23,7 @@ const NO_TRAILERS = (): string => "";
 
 export class Http1Exchange implements Exchange {
   onEnd: ((isWhole: boolean) => void) | undefined;
+  responseHeaders: HeaderChange | undefined;
   readonly head: Http1RequestHead;
   readonly entry: Entry;
   readonly peer: string;
@@ -69,7 +71,8 @@ export class Http1Exchange implements Exchange {
   }
 
   respond(response: ResponseMessage): void {
-    this.#connection.respond(this, response);
+    const lines = applyHeaderChange(response.lines, this.responseHeaders);
+    this.#connection.respond(this, lines === response.lines ? response : { ...response, lines });
   }
 
   takeConnection(): Duplex {

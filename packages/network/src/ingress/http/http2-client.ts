@@ -1,11 +1,12 @@
 /**
- * Sends requests to endpoints over HTTP/2 without TLS, for example for gRPC. Each endpoint has one
+ * Sends requests to endpoints over HTTP/2, for example for gRPC. Each endpoint has one
  * connection with many streams.
  */
 import { type ClientHttp2Session, connect, constants, type OutgoingHttpHeaders } from "node:http2";
 import { Readable } from "node:stream";
 import type { Clock } from "@sagong/base";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
+import { tlsOptionsOf } from "./endpoint-connection.js";
 import {
   ANSWER_MS,
   type SendRequest,
@@ -55,16 +56,19 @@ export class Http2Client {
     if (Buffer.isBuffer(body)) sent.end(body);
     else if (body && this.#connected.has(session)) body.pipe(sent);
     else if (body) session.once("connect", () => body.pipe(sent));
-    sent.once("response", ({ ":status": status = 502, ...given }) => {
+    sent.once("response", ({ ":status": status = 502, ...given }, flags) => {
       sent.setTimeout(readMs ?? STREAM_MS);
       const { lines: received, hasDate, length: announced } = scanHeaders(given, RESPONSE_ROLES);
       hasAnswered = true;
+      // gRPC sends an error as headers that end the stream. Clients need them in the same form.
+      const isEmpty = (flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0;
+      if (isEmpty) sent.resume();
       receiver.onAnswer({
         status,
         lines: received,
         hasDate,
         length: announced,
-        body: sent,
+        body: isEmpty ? Buffer.alloc(0) : sent,
         trailers: () => trailers,
       });
     });
@@ -94,11 +98,17 @@ export class Http2Client {
     for (const session of this.#sessions.values()) session.destroy();
   }
 
-  #sessionTo({ address, port }: SocketEndpoint, connectMs = CONNECT_MS): ClientHttp2Session {
-    const key = address.includes(":") ? `http://[${address}]:${port}` : `http://${address}:${port}`;
+  #sessionTo(
+    { key, address, port, tls }: SocketEndpoint,
+    connectMs = CONNECT_MS,
+  ): ClientHttp2Session {
     const there = this.#sessions.get(key);
     if (there && !there.closed && !there.destroyed) return there;
-    const session = connect(key, { settings: { enablePush: false } });
+    const host = address.includes(":") ? `[${address}]` : address;
+    const session = connect(`${tls ? "https" : "http"}://${host}:${port}`, {
+      ...(tls && tlsOptionsOf(tls, "h2")),
+      settings: { enablePush: false },
+    });
     this.#sessions.set(key, session);
     const timer = this.#clock.schedule(connectMs, () => {
       session.destroy(new Error("no connection in time"));

@@ -2,15 +2,17 @@
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { Duplex, Readable } from "node:stream";
 import { REQUEST_ROLES } from "../http1/message/field-roles.js";
-import type { Entry } from "../routes/route.js";
+import type { Entry, HeaderChange } from "../routes/route.js";
 import type { ResponseMessage } from "./endpoint-response.js";
 import type { Exchange } from "./exchange.js";
+import { applyHeaderChange } from "./forwarded-headers.js";
 import { headersOf, scanHeaders } from "./http2-headers.js";
 
 const NO_TRAILERS = (): string => "";
 
 export class Http2Exchange implements Exchange {
   onEnd: ((isWhole: boolean) => void) | undefined;
+  responseHeaders: HeaderChange | undefined;
   readonly entry: Entry;
   readonly peer: string;
   readonly method: string;
@@ -53,7 +55,7 @@ export class Http2Exchange implements Exchange {
     const isWhole = Buffer.isBuffer(body);
     const headers = {
       ":status": status,
-      ...headersOf(lines),
+      ...headersOf(applyHeaderChange(lines, this.responseHeaders)),
       ...(length === undefined ? {} : { "content-length": length }),
     };
     stream.respond(headers, { waitForTrailers: !isWhole, endStream: isWhole && body.length === 0 });

@@ -214,7 +214,7 @@ describe("basic authentication", () => {
     for (const path of spellings)
       expect([path, await ask(`login.test${path}`)]).toEqual([path, 401]);
     expect(await ask("login.test/adm/..;/office")).toBe(403);
-    for (const path of ["/admit", "/adm/public/a.css"])
+    for (const path of ["/adult", "/adm/public/a.css"])
       expect(await ask(`login.test${path}`)).toBe(`web ${path}`);
   });
 

@@ -2,6 +2,7 @@
 import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base";
 import type { Backend, ForwardAction, Login, Mirror, Route } from "../routes/route.js";
 import { choosesCanary } from "../routes/choose-canary.js";
+import { corsHeaders } from "../routes/cors-headers.js";
 import { EXPRESSION_PATH_MAX } from "../routes/expression-match.js";
 import { expandUrl, rewriteRequest } from "../routes/rewrite-path.js";
 import { admitsClient } from "../routes/protect-route.js";
@@ -106,12 +107,18 @@ export class RequestHandler {
       });
     const route = table.find(head);
     if (!route) return respondWithText(exchange, { status: 404, text: NOT_FOUND });
-    const { action, clients, login, bodyBytes } = route;
+    const { action, clients, login, bodyBytes, cors } = route;
     if (clients && !admitsClient(clients, exchange.peer))
       return respondWithText(exchange, { status: 403, text: NOT_LISTED });
     // These answers need no password. A browser must not send one before the redirect to HTTPS.
     if (action.type === "refuse" || action.type === "redirect")
       return this.#act(exchange, head, route);
+    if (cors) {
+      exchange.responseHeaders = corsHeaders(cors, head.header("origin"));
+      // Browsers send no password with a preflight request.
+      if (head.method === "OPTIONS" && exchange.responseHeaders.set.length > 0)
+        return respondWithBody(exchange, 204, "");
+    }
     if (route.match.path.expression && head.path.length > EXPRESSION_PATH_MAX)
       return respondWithText(exchange, TOO_LONG);
     if (bodyBytes !== undefined && (exchange.length ?? 0) > bodyBytes)
@@ -196,7 +203,10 @@ export class RequestHandler {
     };
     const path = backend.rewrite?.path ?? action.rewrite?.path;
     const host = backend.rewrite?.host ?? action.rewrite?.host;
-    const lines = applyHeaderChange(requestLines(exchange, head, host), action.requestHeaders);
+    let lines = applyHeaderChange(requestLines(exchange, head, host), action.requestHeaders);
+    const prefix =
+      action.forwardedPrefix && expandUrl(head, action.forwardedPrefix, route.match.path);
+    if (prefix) lines += fieldLine("x-forwarded-prefix", prefix);
     const asked: UpstreamRequest = {
       method: head.method,
       path: target ?? applyPathChange(head.path, path, route.match.path.value) + head.search,

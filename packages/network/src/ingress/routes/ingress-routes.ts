@@ -8,6 +8,7 @@ import {
   type IngressPath,
   ingressPathsOf,
   isExpressionPath,
+  isWrittenForNginx,
   type NginxSettings,
   type PathExpressionCompiler,
 } from "@sagong/api/kinds";
@@ -47,8 +48,7 @@ export function ingressRoutes(
   const routes = ingressPathsOf(ingress).map((path, index): Route => {
     const route = pathRoute(ingress, path, index);
     const expression = isExpressionPath(nginx, path.path) ? compile?.(path.path) : undefined;
-    const rewriteTarget =
-      expression && nginx.rewriteTarget !== path.path ? nginx.rewriteTarget : undefined;
+    const rewriteTarget = nginx.rewriteTarget === path.path ? undefined : nginx.rewriteTarget;
     return {
       ...route,
       match: expression
@@ -56,6 +56,7 @@ export function ingressRoutes(
         : route.match,
       action: annotatedAction(route.action, { ...nginx, rewriteTarget }, canaryOf?.(path)),
       bodyBytes: nginx.bodyBytes,
+      cors: nginx.cors,
     };
   });
   const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress), secretOf);
@@ -70,12 +71,13 @@ export function pathRoute(ingress: Ingress, given: IngressPath, index: number): 
   const { host, path: value, pathType, isDefault } = given;
   const { namespace = "", name } = keyOf(ingress);
   const createdAt = ingress.metadata.creationTimestamp ?? "";
+  const isTextPrefix = pathType === "ImplementationSpecific" && isWrittenForNginx(ingress);
   return {
     entries: ENTRIES,
     host,
     star: "one label",
     match: {
-      path: { type: pathType === "Exact" ? "Exact" : "Prefix", value },
+      path: { type: pathType === "Exact" ? "Exact" : "Prefix", value, isTextPrefix },
       headers: [],
       query: [],
     },
@@ -98,10 +100,17 @@ function annotatedAction(action: Action, nginx: NginxSettings, canary: Canary | 
   if (redirect) return { type: "redirectToUrl", ...redirect };
   if (action.type !== "forward") return action;
   const hasTimeouts = (connectMs ?? sendMs ?? readMs) !== undefined;
+  const withProtocol = ({ service, weight }: Backend): Backend => ({
+    service: service && { ...service, appProtocol: nginx.backendProtocol },
+    weight,
+  });
   return {
     ...action,
-    canary,
+    backends: action.backends.map(withProtocol),
+    canary: canary && { ...canary, backend: withProtocol(canary.backend) },
+    rewrite: { host: nginx.upstreamHost },
     rewriteTarget,
+    forwardedPrefix: rewriteTarget && nginx.forwardedPrefix,
     requestHeaders: basicAuth && WITHOUT_PASSWORD,
     endpointTimeouts: hasTimeouts ? { connectMs, sendMs, readMs } : undefined,
   };

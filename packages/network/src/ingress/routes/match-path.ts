@@ -4,9 +4,13 @@ import type { PathMatch } from "./route.js";
  * Whether the route's path matches a normalized path (`request-path.ts`). A prefix consists of whole
  * segments: `/app` matches `/app/page`, but not `/apple`.
  */
-export function matchesPath({ type, value, pattern }: PathMatch, path: string): boolean {
+export function matchesPath(
+  { type, value, pattern, isTextPrefix }: PathMatch,
+  path: string,
+): boolean {
   if (pattern) return pattern(path);
   if (type === "Exact") return path === value;
+  if (isTextPrefix && path.startsWith(value)) return true;
   const prefix = withoutTrailingSlash(value);
   return path.startsWith(prefix) && (path.length === prefix.length || path[prefix.length] === "/");
 }

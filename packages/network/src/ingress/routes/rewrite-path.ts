@@ -30,11 +30,14 @@ export function rewriteRequest(
   // A question mark at the end drops the query of the request.
   const keepsQuery = !target.endsWith("?");
   const template = keepsQuery ? target : target.slice(0, -1);
-  const expanded = expand(template, request, groups);
+  const isUrl = URL_TEMPLATE.test(target);
+  // `$uri` is decoded like a group. Otherwise `/..%2Fsecret` could leave the target's folder.
+  const path = isUrl ? request.path : decodePath(request.path).replaceAll(IN_PATH, escapeByte);
+  const expanded = expand(template, { ...request, path }, groups);
   const query = keepsQuery ? request.search.slice(1) : "";
   const value =
     query === "" ? expanded : `${expanded}${expanded.includes("?") ? "&" : "?"}${query}`;
-  if (URL_TEMPLATE.test(target)) return { type: "url", value };
+  if (isUrl) return { type: "url", value };
   const absolute = value.startsWith("/") ? value : `/${value}`;
   // With `/files(.*)` and `/public/$1`, the path `/files../secret` would leave the folder.
   if (DOT_SEGMENT.test(absolute.replace(/\?.*/, "").replaceAll("%5C", "\\")))
@@ -42,7 +45,7 @@ export function rewriteRequest(
   return { type: "path", value: absolute };
 }
 
-/** Expands the URL of a redirect. The query of the request is not added. */
+/** Expands the URL of a redirect, or a forwarded prefix. The query of the request is not added. */
 export function expandUrl(request: TemplateRequest, template: string, match: PathMatch): string {
   return expand(template, request, captureGroups(request, match) ?? []);
 }

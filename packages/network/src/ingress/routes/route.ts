@@ -5,6 +5,7 @@
 import type { ObjectKey } from "@sagong/api";
 import type {
   CanarySettings,
+  CorsSettings,
   ForeignSettings,
   NginxSettings,
   PasswordHashes,
@@ -33,6 +34,7 @@ export interface Route {
   readonly login?: Login | undefined;
   /** Maximum size of a request's body. Default: no limit. */
   readonly bodyBytes?: number | undefined;
+  readonly cors?: CorsSettings | undefined;
 }
 
 export interface Login {
@@ -57,6 +59,8 @@ export interface PathMatch {
   /** `Pattern` is a regular expression of a gateway, and `Expression` one of an ingress. */
   readonly type: "Exact" | "Expression" | "Pattern" | "Prefix";
   readonly value: string;
+  /** Whether a prefix may end within a segment, as a location of nginx does. */
+  readonly isTextPrefix?: boolean;
   /** Matches a normalized path, for the types `Expression` and `Pattern`. */
   readonly pattern?: Pattern | undefined;
   /** Matches a text without decoding it first, for the type `Expression`. */
@@ -108,6 +112,8 @@ export interface ForwardAction extends RouteFilters {
   readonly canary?: Canary | undefined;
   /** Template for the new path (`rewrite-path.ts`). */
   readonly rewriteTarget?: string | undefined;
+  /** Template for the header X-Forwarded-Prefix. */
+  readonly forwardedPrefix?: string | undefined;
   readonly endpointTimeouts?: EndpointTimeouts | undefined;
   /** Timeouts in milliseconds. 0 means no timeout. */
   readonly timeouts?: {
@@ -158,6 +164,8 @@ export interface ServicePortKey {
   readonly name: string;
   /** Port of the service: number or name. */
   readonly port: number | string;
+  /** Default: the `appProtocol` of the port. */
+  readonly appProtocol?: string | undefined;
 }
 
 /** Changes to header fields, in the order remove, set, add. Names are in lower case. */

@@ -5,7 +5,7 @@ import { onDemandEndpoint } from "../../proxy/plan/on-demand-endpoint.js";
 
 export interface ServiceEndpoints {
   readonly endpoints: readonly SocketEndpoint[];
-  /** Whether to use HTTP/2 without TLS (`appProtocol: kubernetes.io/h2c`). */
+  /** Whether to use HTTP/2. */
   readonly isHttp2: boolean;
   /** Explains why the service cannot have endpoints, regardless of its pods. */
   readonly fault?: string;
@@ -40,6 +40,7 @@ const SPEECHES: Readonly<Record<string, BackendProtocol>> = {
   http: { isHttp2: false, isTls: false },
   https: { isHttp2: false, isTls: true },
   grpc: { isHttp2: true, isTls: false },
+  grpcs: { isHttp2: true, isTls: true },
   "kubernetes.io/h2c": { isHttp2: true, isTls: false },
   "kubernetes.io/ws": { isHttp2: false, isTls: false },
   "kubernetes.io/wss": { isHttp2: false, isTls: true },
@@ -69,6 +70,7 @@ export function serviceEndpoints(
   service: Service | undefined,
   slices: readonly EndpointSlice[],
   wanted: number | string,
+  appProtocol?: string,
 ): ServiceEndpoints {
   const none = (fault: string): ServiceEndpoints => ({ endpoints: [], isHttp2: false, fault });
   if (!service?.spec) return none("the service that the route names does not exist");
@@ -79,7 +81,7 @@ export function serviceEndpoints(
     (isExternal && typeof wanted === "number" ? { port: wanted } : undefined);
   if (!port || (port.protocol ?? "TCP") !== "TCP")
     return none("the service has no such TCP port as the route names");
-  const spoken = backendProtocolOf(port.appProtocol);
+  const spoken = backendProtocolOf(appProtocol ?? port.appProtocol);
   if (!spoken)
     return none(`the service's port has the protocol ${port.appProtocol}, which is not supported`);
   const { isHttp2 } = spoken;
