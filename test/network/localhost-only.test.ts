@@ -61,6 +61,11 @@ describe.skipIf(!canCreateNetworkNamespaces() || kubectlPath === undefined)(
         await retryUntil("the ingress answers", WAIT_MS, async () =>
           expect(await ask(10_080, "one.localhost")).toBe("one"),
         );
+        // `fetch` refuses the same ports as browsers. The host of this address has no route.
+        const printed = /ingress +(http:[^,]+)/.exec(cluster.said)?.[1] ?? "";
+        const code = "fetch(process.argv[1]).then(({ status }) => console.log(`${status}`))";
+        expect(await network.run(process.execPath, "-e", code, printed)).toMatch(/^404\b/);
+        expect(await ask(Number(new URL(printed).port), "one.localhost")).toBe("one");
         const command = `${kubectlPath} --kubeconfig=${cluster.kubeconfig} port-forward pod/two 18082:8082`;
         const client =
           "curl -sS --fail --retry 30 --retry-connrefused --retry-delay 1 http://127.0.0.1:18082";

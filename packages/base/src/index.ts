@@ -15,6 +15,8 @@ export { untilAborted } from "./until-aborted.js";
 export { reportSlowWait } from "./report-slow-wait.js";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
 export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
+// Ports
+export { browserPortOf } from "./browser-port.js";
 // Bytes
 export { hashText } from "./hash-text.js";
 export {

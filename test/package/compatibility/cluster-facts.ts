@@ -10,6 +10,8 @@ import type { Version } from "./versions.js";
 const OFFSET = 1_000;
 const WAIT_MS = 30_000;
 const STORE_PORT = 2379;
+/** Open only without an offset. */
+const BROWSER_PORT = 10_008;
 const API_PORT = 6443;
 
 export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
@@ -27,7 +29,9 @@ export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
   const moved = await withCluster(version.program, OFFSET, async ({ dataDir }, ports) => {
     const prober = new Prober(dataDir);
     // DNS and ingresses open their ports after the cluster is ready.
-    const late = defaults.filter((port) => port > API_PORT).map((port) => port + OFFSET);
+    const late = defaults
+      .filter((port) => port > API_PORT && port !== BROWSER_PORT)
+      .map((port) => port + OFFSET);
     await retryUntil("all ports are open", WAIT_MS, async () =>
       assert.deepEqual(
         late.filter((port) => !ports().includes(port)),

@@ -1,7 +1,7 @@
 /** The text that `sagong start` prints when the cluster is ready: its addresses, and hints for this machine. */
 import { basename } from "node:path";
 import { SIMULATED } from "@sagong/api/extensions";
-import { formatCount } from "@sagong/base";
+import { browserPortOf, formatCount } from "@sagong/base";
 import { PLAIN, sourceCommand, type Style } from "@sagong/base/terminal";
 import {
   findRunc,
@@ -39,7 +39,7 @@ ${strong(good("The cluster is ready"))} after ${seconds.toFixed(1)} s.
   ${dim("store")}        ${endpoints}
   ${dim("API server")}   ${layout.apiUrl}
   ${dim("DNS")}          ${addressOnMachine(layout)}:${layout.dnsPort}
-  ${dim("ingress")}      http://${HOST}:${layout.ingressPorts.http}, https://${HOST}:${layout.ingressPorts.https}${layout.publicHosts ? "; public at ports 80 and 443" : ""}
+  ${dim("ingress")}      http://${HOST}:${browserPortOf(layout.ingressPorts.http)}, https://${HOST}:${layout.ingressPorts.https}${layout.publicHosts ? "; public at ports 80 and 443" : ""}
   ${dim("services")}     ${servicesText(layout)}
   ${dim("containers")}   ${containersText(layout, isSingle)}${simulatedNodesText(layout, style)}${joinHint(layout, style)}
   ${dim("KUBECONFIG")}   ${layout.kubeconfig}

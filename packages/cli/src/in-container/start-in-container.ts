@@ -1,4 +1,5 @@
 /** `sagong start` and `sagong stop` for a cluster in a container. */
+import { browserPortOf } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type Io, sourceCommand, stopCommandText } from "@sagong/base/terminal";
 import {
@@ -112,7 +113,7 @@ function startSummary(
   return `
   store        ${members.map(({ clientUrl }) => clientUrl).join(",")}
   API server   ${apiUrl}
-  ingress      http://${HOST}:${ingressPorts.http}, https://${HOST}:${ingressPorts.https}
+  ingress      http://${HOST}:${browserPortOf(ingressPorts.http)}, https://${HOST}:${ingressPorts.https}
   KUBECONFIG   ${kubeconfig}
   data         the volume ${name} of ${engine.name}
   logs         ${engine.name} exec ${name} ls ${INNER_DATA_DIR}/log

@@ -4,6 +4,7 @@
  */
 import { SECRETS } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
+import { browserPortOf } from "@sagong/base";
 import {
   type ComponentDependencies,
   ControllerContext,
@@ -80,7 +81,11 @@ export function openIngress(
     ...dependencies,
     table: () => routes.table,
     endpointsOf: (key) => routes.endpointsOf(key),
-    doors: () => [open, nodePortsOf(service.service)],
+    doors: () => [
+      open,
+      { ...open, http: browserPortOf(open["http"] ?? 0) },
+      nodePortsOf(service.service),
+    ],
     challenges: new AcmeChallenges(dependencies),
     askHttp1: http1.ask,
     askHttp2: http2.ask,

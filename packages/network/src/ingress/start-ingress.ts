@@ -107,7 +107,7 @@ export async function startIngress(
     close: async () => {
       closing.abort(new Error("closed"));
       for (const port of server.openPorts) {
-        if (!port.isPublic) port.server.on("connection", () => service.recordUse());
+        if (!port.isExtra) port.server.on("connection", () => service.recordUse());
       }
       await service.withdraw();
       await Promise.all([workers?.close(), server.close(graceMs)]);

@@ -4,6 +4,7 @@
  * The cluster inside always has the default ports, at the container's loopback address. Engines
  * forward to its outer address, so each published port has a relay (port-relay.ts).
  */
+import { browserPortOf } from "@sagong/base";
 import { type ClusterLayout, clusterLayout, HOST } from "../layout/layout.js";
 import { podNetwork } from "../layout/network.js";
 
@@ -94,9 +95,12 @@ export function containerLayout(options: {
 /** The ports that clients on the user's machine reach. */
 export function clusterPorts(layout: ClusterLayout): readonly ClusterPort[] {
   const { apiPort, ingressPorts, members } = layout;
+  const browserPort = browserPortOf(ingressPorts.http);
   return [
     ...[apiPort, ingressPorts.http, ingressPorts.https].map((port) => ({ port, isPrivate: false })),
     ...members.map(({ clientPort }) => ({ port: clientPort, isPrivate: true })),
+    // This port is last, because it exists only inside the container if the user has set an offset.
+    ...(browserPort === ingressPorts.http ? [] : [{ port: browserPort, isPrivate: false }]),
   ].map((port, index) => ({ ...port, relayPort: FIRST_RELAY_PORT + index }));
 }
 

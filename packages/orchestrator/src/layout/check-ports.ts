@@ -1,7 +1,7 @@
 /** Checks before the start whether all ports are free. The error says what to do about a port in use. */
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
-import { hasCode } from "@sagong/base";
+import { browserPortOf, hasCode } from "@sagong/base";
 import { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout.js";
 import { portsOf, type PortUse } from "./ports.js";
 import { hostNetwork } from "./network.js";
@@ -62,7 +62,12 @@ export async function ingressPortWarnings({
   ingressPorts,
   publicHosts,
 }: ClusterLayout): Promise<readonly string[]> {
-  const ports = [ingressPorts, ...(publicHosts ? [{ http: 80, https: 443 }] : [])]
+  const http = browserPortOf(ingressPorts.http);
+  const ports = [
+    ingressPorts,
+    ...(http === ingressPorts.http ? [] : [{ http }]),
+    ...(publicHosts ? [{ http: 80, https: 443 }] : []),
+  ]
     .flatMap((pair) => Object.entries(pair))
     .filter(([, port]) => port !== 0);
   const free = await Promise.all(ports.map(([, port]) => isPortFree(port, HOST)));

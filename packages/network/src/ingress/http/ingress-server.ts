@@ -6,7 +6,14 @@
 import { once } from "node:events";
 import { createServer as createHttp2Server, type ServerHttp2Session } from "node:http2";
 import { type AddressInfo, createServer, type Server } from "node:net";
-import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
+import {
+  browserPortOf,
+  type Clock,
+  errorText,
+  type Logger,
+  TaskGroup,
+  type Timer,
+} from "@sagong/base";
 import { ConnectionListener, type ServerTls } from "@sagong/rpc";
 import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
 import { MessageError } from "../http1/message/message-error.js";
@@ -32,14 +39,15 @@ export interface IngressServerOptions {
 export interface OpenPort {
   readonly entry: Entry;
   readonly host: string;
-  /** Whether this is port 80 or 443 of a public address. The service does not lead to these. */
-  readonly isPublic?: boolean | undefined;
+  /** Whether this is a public port, or the port for browsers. The service does not lead to these. */
+  readonly isExtra?: boolean | undefined;
   readonly server: Server;
 }
 
 type WantedPort = Omit<OpenPort, "server"> & { readonly port: number };
 
 const PUBLIC_PORTS = { http: 80, https: 443 } as const;
+const LOCALHOST = "127.0.0.1";
 const ENTRIES = ["http", "https"] as const;
 const RETRY_MS = 5_000;
 const STREAMS_MAX = 256;
@@ -119,11 +127,14 @@ export class IngressServer {
 
   async listen(): Promise<void> {
     const { hosts, ports, publicHosts = [] } = this.#options;
+    const port = browserPortOf(ports.http);
+    if (port !== ports.http && hosts.includes(LOCALHOST))
+      await this.#listen({ entry: "http", host: LOCALHOST, port, isExtra: true });
     await Promise.all(
       ENTRIES.flatMap((entry) => [
         ...hosts.map((host) => this.#listen({ entry, host, port: ports[entry] })),
         ...publicHosts.map((host) =>
-          this.#listen({ entry, host, port: PUBLIC_PORTS[entry], isPublic: true }),
+          this.#listen({ entry, host, port: PUBLIC_PORTS[entry], isExtra: true }),
         ),
       ]),
     );
@@ -146,10 +157,10 @@ export class IngressServer {
 
   /** Accepts connections from a port, which may belong to another process. */
   acceptFromPort(port: OpenPort): void {
-    const { entry, host, isPublic, server } = port;
+    const { entry, host, isExtra, server } = port;
     this.#listener.adopt(server, entry === "https" ? "tls" : "plain");
     this.#openPorts.add(port);
-    if (isPublic || host !== this.#options.hosts.at(-1)) return;
+    if (isExtra || host !== this.#options.hosts.at(-1)) return;
     this.#open[entry] = portOf(server);
     this.#options.onListening({ ...this.#open });
   }
@@ -184,14 +195,14 @@ export class IngressServer {
   }
 
   async #listen(wanted: WantedPort): Promise<void> {
-    const { entry, host, port, isPublic } = wanted;
+    const { entry, host, port, isExtra } = wanted;
     try {
       const server = createServer();
       // IPv4 has a public port of its own, so that its clients keep their usual addresses.
-      server.listen({ host, port, ipv6Only: isPublic && host === "::" });
+      server.listen({ host, port, ipv6Only: isExtra && host === "::" });
       await once(server, "listening");
       if (this.#isClosing) return void server.close();
-      this.acceptFromPort({ entry, host, isPublic, server });
+      this.acceptFromPort({ entry, host, isExtra, server });
       this.#logger.info("listening for requests", { entry, host, port: portOf(server) });
     } catch (error) {
       this.#logger.warn("cannot listen on the port: retrying every 5 s", {

@@ -86,10 +86,9 @@ function handleParentMessage(
 ): void {
   switch (message.type) {
     case "accept": {
-      const { entry, host, isPublic } = message;
+      const { entry, host, isExtra } = message;
       // The socket is undefined if the parent closed it before it was sent.
-      if (socket instanceof Server)
-        server.acceptFromPort({ entry, host, isPublic, server: socket });
+      if (socket instanceof Server) server.acceptFromPort({ entry, host, isExtra, server: socket });
       return;
     }
     case "move":

@@ -11,7 +11,7 @@ export type MessageToWorker =
       readonly type: "accept";
       readonly entry: Entry;
       readonly host: string;
-      readonly isPublic?: boolean | undefined;
+      readonly isExtra?: boolean | undefined;
     }
   /** Ask this share of the clients to connect again. */
   | { readonly type: "move"; readonly share: number }

@@ -96,8 +96,8 @@ export class WorkerProcess {
     for (const port of ports) {
       if (this.#ports.has(port)) continue;
       this.#ports.add(port);
-      const { entry, host, isPublic } = port;
-      this.#send({ type: "accept", entry, host, isPublic }, port);
+      const { entry, host, isExtra } = port;
+      this.#send({ type: "accept", entry, host, isExtra }, port);
     }
   }
 

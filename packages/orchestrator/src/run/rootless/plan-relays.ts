@@ -3,6 +3,7 @@
  * namespace, and which are forwarded out of it. Pure.
  */
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import { browserPortOf } from "@sagong/base";
 import { type ClusterLayout, HOST } from "../../layout/layout.js";
 import { portsOf } from "../../layout/ports.js";
 import type { RelayRoute } from "./relay.js";
@@ -27,7 +28,8 @@ export function componentRelays(layout: ClusterLayout): readonly DesiredRelay[] 
   const { address, dnsPort, dnsMetricsPort, ingressPorts, nodes } = layout;
   const forPods = new Set([dnsPort, dnsMetricsPort, ...nodes.map(({ port }) => port)]);
   const needed = portsOf(layout).map(({ port }) => port);
-  const ports = [...needed, dnsMetricsPort, ingressPorts.http, ingressPorts.https];
+  const { http, https } = ingressPorts;
+  const ports = [...needed, dnsMetricsPort, ...new Set([http, browserPortOf(http), https])];
   return [
     ...ports.map((port) => inboundRelay("TCP", port, forPods.has(port) ? address : HOST)),
     inboundRelay("UDP", dnsPort, address),
