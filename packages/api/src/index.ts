@@ -57,6 +57,7 @@ export {
   type ServedDefinition,
 } from "./resource-catalogue.js";
 export {
+  ADDED_GROUPS,
   ACCOUNT_FOLDER,
   CERTIFICATE_SIGNING_REQUESTS,
   CLUSTER_ROLE_BINDINGS,

@@ -5,6 +5,7 @@
 import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
 import type { KindDefinition, UnstoredDefinition } from "./kinds/kind-definition.js";
 import { apiVersionOf } from "./resource.js";
+import { ADDED_GROUPS } from "./resources.js";
 
 export type ServedDefinition = KindDefinition | UnstoredDefinition;
 
@@ -34,19 +35,26 @@ export class ResourceCatalogue {
     return [...this.#byName.values()];
   }
 
+  /** The kinds that discovery and OpenAPI show. */
+  get listed(): readonly ServedDefinition[] {
+    return this.all.filter(({ isUnlisted }) => !isUnlisted);
+  }
+
   find(identity: ResourceIdentity): ServedDefinition | undefined {
+    // An announced definition may replace the built-in kind, which would drop its fields in a write.
+    if (this.#whole && ADDED_GROUPS.has(identity.group)) return undefined;
     return this.#byName.get(nameOf(identity));
   }
 
   /** Serves the kind from now on. Replaces a kind with the same name. */
   add(definition: ServedDefinition): void {
-    const before = this.find(definition);
+    const before = this.#byName.get(nameOf(definition));
     this.#byName.set(nameOf(definition), definition);
     this.#notify({ added: [definition], removed: before ? [before] : [] });
   }
 
   remove(identity: ResourceIdentity): void {
-    const removed = this.find(identity);
+    const removed = this.#byName.get(nameOf(identity));
     if (!removed) return;
     this.#byName.delete(nameOf(identity));
     this.#notify({ added: [], removed: [removed] });

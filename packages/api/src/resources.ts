@@ -261,3 +261,6 @@ export const RESOURCE_SLICES: Resource<ResourceSlice> = {
   ...namespacedResource("resource.k8s.io", "resourceslices", "ResourceSlice"),
   namespaced: false,
 };
+
+/** API groups that are built into Sagong, but need definitions in Kubernetes. */
+export const ADDED_GROUPS: ReadonlySet<string> = new Set([GATEWAY_GROUP, SNAPSHOT_GROUP]);

@@ -410,15 +410,14 @@ describe("versions that a webhook converts", () => {
   });
 });
 
-describe("a definition for a built-in resource", () => {
+describe("a definition for a resource of Kubernetes", () => {
   it("is accepted, has no effect, and can be deleted without deleting the objects", async () => {
-    const gateways = "/apis/gateway.networking.k8s.io/v1/gatewayclasses";
-    const made = { metadata: { name: "mine" }, spec: { controllerName: "example.com/a" } };
-    expect((await send("POST", gateways, made)).status).toBe(201);
-    const definitionOf = definition("gatewayclasses", "GatewayClass");
-    const name = "gatewayclasses.gateway.networking.k8s.io";
+    const classes = "/apis/networking.k8s.io/v1/ingressclasses";
+    const made = { metadata: { name: "mine" }, spec: { controller: "example.com/a" } };
+    const definitionOf = definition("ingressclasses", "IngressClass");
+    const name = "ingressclasses.networking.k8s.io";
     const approval = { "api-approved.kubernetes.io": "https://example.com/approved" };
-    const group = "gateway.networking.k8s.io";
+    const group = "networking.k8s.io";
     const spec = { ...definitionOf.spec, group, scope: "Cluster" };
     const metadata = { name, annotations: approval };
     expect((await send("POST", DEFINITIONS, { ...definitionOf, metadata, spec })).status).toBe(201);
@@ -426,10 +425,11 @@ describe("a definition for a built-in resource", () => {
       const found = (await send("GET", `${DEFINITIONS}/${name}`)).text;
       expect(found).toContain('"type":"Established"');
     });
+    expect((await send("POST", classes, made)).status).toBe(201);
     await send("DELETE", `${DEFINITIONS}/${name}`);
     await vi.waitFor(async () =>
       expect((await send("GET", `${DEFINITIONS}/${name}`)).status).toBe(404),
     );
-    expect((await send("GET", `${gateways}/mine`)).json()).toMatchObject({ spec: made.spec });
+    expect((await send("GET", `${classes}/mine`)).json()).toMatchObject({ spec: made.spec });
   });
 });

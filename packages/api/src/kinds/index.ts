@@ -25,6 +25,7 @@ export { userInfo } from "./authentication/user-info.js";
 export { SUBJECT_ACCESS_REVIEW } from "./authorization/subject-access-reviews.js";
 export { indexRanges } from "./batch/job-indexes.js";
 export { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./batch/job-labels.js";
+export { additionalVersionOf } from "./additional-version.js";
 export { BUILT_IN_KINDS } from "./built-in-kinds.js";
 export { CERTIFICATE_SIGNING_REQUEST } from "./certificates/certificate-signing-request.js";
 export { pemBlock } from "./certificates/certificate-signing-request-rules.js";

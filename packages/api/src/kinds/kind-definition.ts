@@ -45,6 +45,10 @@ export interface ServedKind<T extends KubeObject = KubeObject> extends Resource<
   readonly deprecation?: string;
   /** Set for custom resources only. */
   readonly custom?: CustomKindDetails;
+  /** Set for a custom resource whose definition has replaced a built-in kind. */
+  readonly replacesBuiltIn?: true;
+  /** Set for a version that answers requests, but is missing from discovery and OpenAPI. */
+  readonly isUnlisted?: true;
 }
 
 /**

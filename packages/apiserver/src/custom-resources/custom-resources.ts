@@ -5,7 +5,8 @@
  *
  * CR1 A definition is served by this server before its condition "Established" is set, so that clients
  *     that wait for it can use the resource.
- * CR2 A definition is only removed after its last object.
+ * CR2 A definition is only removed after its last object. The exception is a definition of a built-in
+ *     resource: its objects stay, and the built-in kind serves them.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isApiError, keyOf, type Stored } from "@sagong/api";
@@ -68,7 +69,8 @@ export class CustomResources {
       this.#handleDefinitionChange(metadata.name, now, before),
     );
     this.#definitions.start();
-    catalogue.expect(this.#definitions.synced());
+    // The API group can be disabled (--runtime-config).
+    if (catalogue.find(CUSTOM_RESOURCE_DEFINITIONS)) catalogue.expect(this.#definitions.synced());
   }
 
   async close(): Promise<void> {

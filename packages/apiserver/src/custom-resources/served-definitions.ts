@@ -1,8 +1,16 @@
 /**
  * Adds the kinds of custom resource definitions to the server's catalogue. If a definition changes,
  * its kinds are replaced. Watches on the old kinds end, and clients start new watches.
+ *
+ * A definition replaces a built-in kind of `ADDED_GROUPS` for as long as it exists. Both use the same
+ * keys in the store. Kubernetes' own kinds are never replaced.
  */
-import type { ResourceCatalogue, Stored } from "@sagong/api";
+import {
+  ADDED_GROUPS,
+  type ResourceCatalogue,
+  type ServedDefinition,
+  type Stored,
+} from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type {
   CustomResourceDefinition,
@@ -13,6 +21,7 @@ import type { ServerSchema } from "@sagong/api/schema";
 import { compileCustomSchema, type JSONSchemaProps } from "@sagong/api/structural";
 import { type ConversionWebhookDependencies, convertByWebhook } from "./conversion-webhook.js";
 import { customKind } from "./kind/custom-kind.js";
+import { replaceBuiltIn } from "./replace-built-in.js";
 import {
   type Convert,
   relabel,
@@ -28,7 +37,7 @@ export interface ServedDefinitionsDependencies extends ConversionWebhookDependen
 interface ServedEntry {
   /** The latest version of the definition, which may be terminating. */
   definition: Stored<CustomResourceDefinition>;
-  readonly kinds: readonly KindDefinition<WithSpecAndStatus>[];
+  readonly kinds: readonly ServedDefinition[];
   /** The storage version of the kind, which is not necessarily served. */
   readonly stored: KindDefinition<WithSpecAndStatus>;
   readonly forgetTypes: () => void;
@@ -38,9 +47,11 @@ export class ServedDefinitions {
   readonly #dependencies: ServedDefinitionsDependencies;
   /** Served definitions by name. */
   readonly #served = new Map<string, ServedEntry>();
+  readonly #builtIn: readonly ServedDefinition[];
 
   constructor(dependencies: ServedDefinitionsDependencies) {
     this.#dependencies = dependencies;
+    this.#builtIn = dependencies.catalogue.all.filter(({ custom }) => !custom);
   }
 
   /** The kind in its storage version; undefined if the definition is not served. */
@@ -48,14 +59,9 @@ export class ServedDefinitions {
     return this.#served.get(name)?.stored;
   }
 
-  /**
-   * Whether the resource is already built into the server. Some manifests still contain a
-   * definition for such a resource. The built-in kind then serves the objects.
-   */
-  isBuiltIn({ spec: { group, names } }: CustomResourceDefinition): boolean {
-    return this.#dependencies.catalogue.all.some(
-      (kind) => !kind.custom && kind.group === group && kind.resource === names.plural,
-    );
+  /** Whether the server has the resource even without the definition. */
+  isBuiltIn(definition: CustomResourceDefinition): boolean {
+    return this.#builtInVersionsOf(definition).length > 0;
   }
 
   serve(definition: Stored<CustomResourceDefinition>): void {
@@ -65,21 +71,36 @@ export class ServedDefinitions {
       before.definition = definition;
       return;
     }
-    const { catalogue } = this.#dependencies;
     const now = this.#buildServed(definition);
     this.#served.set(name, now);
-    for (const kind of before?.kinds ?? [])
-      if (!now.kinds.some((one) => isSameResource(one, kind))) catalogue.remove(kind);
     before?.forgetTypes();
-    for (const kind of now.kinds) catalogue.add(kind);
+    this.#swapKinds(before?.kinds ?? this.#replacedBy(definition), now.kinds);
   }
 
   remove(name: string): void {
     const served = this.#served.get(name);
     if (!served) return;
     this.#served.delete(name);
-    for (const kind of served.kinds) this.#dependencies.catalogue.remove(kind);
     served.forgetTypes();
+    this.#swapKinds(served.kinds, this.#replacedBy(served.definition));
+  }
+
+  #swapKinds(before: readonly ServedDefinition[], now: readonly ServedDefinition[]): void {
+    const { catalogue } = this.#dependencies;
+    for (const kind of before)
+      if (!now.some((one) => isSameResource(one, kind))) catalogue.remove(kind);
+    for (const kind of now) catalogue.add(kind);
+  }
+
+  #builtInVersionsOf({
+    spec: { group, names },
+  }: CustomResourceDefinition): readonly ServedDefinition[] {
+    return this.#builtIn.filter((kind) => kind.group === group && kind.resource === names.plural);
+  }
+
+  /** The built-in versions that the definition replaces. The stable version comes first. */
+  #replacedBy(definition: CustomResourceDefinition): readonly ServedDefinition[] {
+    return ADDED_GROUPS.has(definition.spec.group) ? this.#builtInVersionsOf(definition) : [];
   }
 
   #converterOf(definition: CustomResourceDefinition): Convert {
@@ -102,22 +123,28 @@ export class ServedDefinitions {
         this.#served.get(definition.metadata.name)?.definition ?? definition,
         "Terminating",
       );
-    const kindOf = (version: CustomResourceDefinitionVersion, form: CompiledVersion) => {
-      const stored = versionConversion(form, { stored: storedForm, convert, kinds: () => all });
+    const [replaced] = this.#replacedBy(definition);
+    // The built-in kind may have stored fields that an older definition lacks.
+    const keepsStoredFields = replaced !== undefined;
+    const conversion = { stored: storedForm, convert, kinds: () => all, keepsStoredFields };
+    const kindOf = (
+      version: CustomResourceDefinitionVersion,
+      form: CompiledVersion,
+    ): KindDefinition => {
+      const stored = versionConversion(form, conversion);
       const { compiled } = form;
       return customKind({ definition, version, compiled, stored, isEnding }, schema);
     };
-    const kinds = new Map([...forms].map(([version, form]) => [version, kindOf(version, form)]));
-    const all = [...kinds.values()] as unknown as readonly KindDefinition[]; // Each kind only gets its own objects.
-    const isBuiltIn = this.isBuiltIn(definition);
-    const types = isBuiltIn ? [] : [...forms.values()].map(({ compiled }) => compiled.types);
+    const defined = new Map([...forms].map(([version, form]) => [version, kindOf(version, form)]));
+    const stored = defined.get(storage) ?? kindOf(storage, storedForm);
+    const served = [...defined].flatMap(([version, kind]) => (version.served ? kind : []));
+    const kinds = replaced ? replaceBuiltIn(replaced, served, stored) : served;
+    const all = [...defined.values(), ...kinds.filter(({ isUnlisted }) => isUnlisted)];
+    if (!replaced && this.isBuiltIn(definition))
+      return { definition, kinds: [], stored, forgetTypes: () => {} };
+    const types = [...forms.values()].map(({ compiled }) => compiled.types);
     const forgetTypes = schema.add(Object.assign({}, ...types) as (typeof types)[number]); // Types of all versions.
-    return {
-      definition,
-      kinds: [...kinds].flatMap(([version, kind]) => (version.served && !isBuiltIn ? kind : [])),
-      stored: kinds.get(storage) ?? kindOf(storage, storedForm),
-      forgetTypes,
-    };
+    return { definition, kinds, stored, forgetTypes };
   }
 }
 
@@ -145,9 +172,6 @@ function isSameKind(a: CustomResourceDefinition, b: CustomResourceDefinition): b
   return equalTrees(a.spec, b.spec) && equalTrees(a.status?.acceptedNames, b.status?.acceptedNames);
 }
 
-function isSameResource(
-  a: KindDefinition<WithSpecAndStatus>,
-  b: KindDefinition<WithSpecAndStatus>,
-): boolean {
+function isSameResource(a: ServedDefinition, b: ServedDefinition): boolean {
   return a.group === b.group && a.version === b.version && a.resource === b.resource;
 }

@@ -31,13 +31,17 @@ export interface DefinitionVersions {
   readonly convert: Convert;
   /** The kinds of all versions. */
   readonly kinds: StoredVersions["kinds"];
+  /** Whether stored fields stay if the schema lacks them. Objects from clients are always pruned. */
+  readonly keepsStoredFields: boolean;
 }
 
 /** Conversions between the version `own` and the storage version `stored`. */
 export function versionConversion(
   own: CompiledVersion,
-  { stored, convert, kinds }: DefinitionVersions,
+  { stored, convert, kinds, keepsStoredFields }: DefinitionVersions,
 ): StoredVersions {
+  const prune = (object: KubeObject, { compiled }: CompiledVersion): KubeObject =>
+    keepsStoredFields ? object : compiled.prune(object).object;
   return {
     apiVersion: stored.apiVersion,
     read: async (objects) => {
@@ -47,13 +51,13 @@ export function versionConversion(
         apiVersion: object.apiVersion ?? stored.apiVersion,
       }));
       return (await convertIfNeeded(named, own.apiVersion, convert)).map((object) =>
-        pruneAndDefault(object, own),
+        withDefaults(prune(object, own), own),
       );
     },
     write: async (object) => {
       const named = { ...object, apiVersion: own.apiVersion, kind: own.kind };
       const [converted = named] = await convertIfNeeded([named], stored.apiVersion, convert);
-      return stored.compiled.prune(converted).object;
+      return prune(converted, stored);
     },
     convert: (objects, apiVersion) => {
       const { apiVersion: from, kind } = own;
@@ -78,8 +82,8 @@ async function convertIfNeeded(
   );
 }
 
-/** Prunes the object and fills in this version's defaults. The result has no `kind`. */
-function pruneAndDefault(object: KubeObject, { compiled }: CompiledVersion): KubeObject {
-  const { kind: _kind, apiVersion: _apiVersion, ...rest } = compiled.prune(object).object;
+/** Fills in this version's defaults. The result has no `kind`. */
+function withDefaults(object: KubeObject, { compiled }: CompiledVersion): KubeObject {
+  const { kind: _kind, apiVersion: _apiVersion, ...rest } = object;
   return compiled.fillDefaults(rest);
 }

@@ -4,6 +4,7 @@
  * unknown fields are dropped, and wrong types are refused.
  */
 import {
+  ADDED_GROUPS,
   type KubeObject,
   methodNotAllowed,
   resourceNotKnownYetError,
@@ -239,7 +240,11 @@ export class InProcessClient implements ObjectClient {
   // ── Helpers ──────────────────────────────────────────────────────────────────────────────────
 
   #findServed(resource: Resource): ServedDefinition {
-    const served = this.#dependencies.registry.catalogue.find(resource);
+    const { catalogue } = this.#dependencies.registry;
+    const served = catalogue.find(resource);
+    // Controllers would take NotFound for the deletion of an object.
+    if (!served && catalogue.whole && ADDED_GROUPS.has(resource.group))
+      throw resourceNotKnownYetError();
     if (!served) throw notServedError();
     return served;
   }

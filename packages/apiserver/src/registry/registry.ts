@@ -4,6 +4,7 @@
  * depend on HTTP.
  */
 import {
+  ADDED_GROUPS,
   apiVersionOf,
   type CatalogueChange,
   keyOf,
@@ -248,11 +249,11 @@ export class Registry {
   }
 
   /**
-   * Returns the kind's current definition. A custom resource may have been redefined since the
+   * Returns the kind's current definition. A definition may have replaced the kind since the
    * request arrived. Its old cache is closed in that case.
    */
   #currentDefinition(kind: KindDefinition): KindDefinition {
-    if (!kind.custom) return kind;
+    if (!kind.custom && !ADDED_GROUPS.has(kind.group)) return kind;
     const current = this.catalogue.find(kind);
     if (!current || isReview(current)) throw notServedError();
     return current;

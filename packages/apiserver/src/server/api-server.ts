@@ -381,7 +381,7 @@ export class ApiServer {
     }
     if (!info && (await handleDocument(exchange, this.#documents, this.#dependencies))) return;
     if (!info || !route.resource) {
-      if (info && this.#dependencies.registry.catalogue.whole) throw resourceNotKnownYetError();
+      if (info && route.isStarting) throw resourceNotKnownYetError();
       throw notServedError();
     }
     if (!verb) throw methodNotAllowed();

@@ -71,8 +71,8 @@ export async function registerApiServices(
   );
 }
 
-function servedVersions({ all }: ResourceCatalogue): readonly APIService[] {
-  const versions = new Map(all.map((kind) => [`${kind.version}.${kind.group}`, kind]));
+function servedVersions({ listed }: ResourceCatalogue): readonly APIService[] {
+  const versions = new Map(listed.map((kind) => [`${kind.version}.${kind.group}`, kind]));
   // The API group that contains APIService needs no registration.
   return [...versions]
     .filter(([, { group }]) => group !== API_SERVICES.group)

@@ -110,7 +110,7 @@ export class DiscoveryDocuments {
   }
 
   get #resources(): readonly ServedKind[] {
-    return this.#options.catalogue.all;
+    return this.#options.catalogue.listed;
   }
 
   /** Kinds that have a schema. For any other kind, OpenAPI could only show the name. */

@@ -236,7 +236,7 @@ async function checkKindExisted(
   revision: number,
 ): Promise<void> {
   const { group, resource } = kind;
-  if (!kind.custom) return;
+  if (!kind.custom || kind.replacesBuiltIn) return;
   const definition = `/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
   const [then, now] = await Promise.all([
     past.get(definition, revision),

@@ -47,7 +47,9 @@ const APPLY = "application/apply-patch+yaml";
 export async function handlePatch(call: WriteCall): Promise<void> {
   const media = mediaTypeOf(call.request.headers["content-type"]);
   if (media === APPLY) return handleApply(call);
-  const types = call.resource.custom ? PATCH_TYPES_OF_CUSTOM : PATCH_TYPES;
+  const { custom, replacesBuiltIn } = call.resource;
+  // Earlier releases of `sagong apply` send strategic merge patches for all built-in kinds.
+  const types = custom && !replacesBuiltIn ? PATCH_TYPES_OF_CUSTOM : PATCH_TYPES;
   const type = types.get(media);
   if (type === undefined) throw unsupportedMediaType([...types.keys(), APPLY]);
   const context = parseWriteOptions(call, "PatchOptions");

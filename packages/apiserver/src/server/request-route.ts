@@ -22,6 +22,8 @@ export interface RequestRoute {
   readonly info: RequestInfo | undefined;
   /** Undefined if the resource is not served. */
   readonly resource: ServedDefinition | undefined;
+  /** Whether the definitions were still being loaded when `resource` was looked up. */
+  readonly isStarting: boolean;
   /** Undefined if no resource supports the method. */
   readonly verb: Verb | undefined;
   readonly kind: RequestKind;
@@ -39,6 +41,7 @@ export function requestRoute(request: HttpRequest, registry: Registry): RequestR
     info,
     verb,
     resource: info && findResource(info, registry),
+    isStarting: registry.catalogue.whole !== undefined,
     kind: info && isLongRunning(info, verb) ? "long" : isRead ? "readOnly" : "mutating",
   };
 }

@@ -3,7 +3,7 @@
  * kube-apiserver still stores custom resource definitions in v1beta1. Also, an object keeps its old
  * version if it has not been written since an upgrade.
  */
-import { apiVersionOf, type KubeObject } from "@sagong/api";
+import { ADDED_GROUPS, apiVersionOf, type KubeObject } from "@sagong/api";
 import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
 
 type Tree = Readonly<Record<string, unknown>>;
@@ -48,7 +48,8 @@ function conversionsOfKinds(): ReadonlyMap<string, Convert> {
     ["extensions/v1beta1 Ingress", toV1Ingress],
   ]);
   for (const kind of BUILT_IN_KINDS) {
-    if (isReview(kind)) continue;
+    // The added groups have equal versions, and an installed definition needs the stored apiVersion.
+    if (isReview(kind) || ADDED_GROUPS.has(kind.group)) continue;
     const { form } = kind.storage;
     if (!form) continue;
     const convert: Convert = ({ kind: _kind, apiVersion: _apiVersion, ...rest }) =>

@@ -262,7 +262,7 @@ async function serveDefinitions(
   await advanceClockUntil(clock, () =>
     definitions.every(({ spec: { group, names } }) =>
       cluster.registry.resources.some(
-        (one) => one.group === group && one.resource === names.plural,
+        (one) => one.custom && one.group === group && one.resource === names.plural,
       ),
     ),
   );

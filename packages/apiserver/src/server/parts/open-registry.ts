@@ -3,12 +3,11 @@
  * writes.
  */
 import {
-  GATEWAYS,
+  ADDED_GROUPS,
   ResourceCatalogue,
   servedKinds,
   type ServiceRanges,
   SERVICES,
-  VOLUME_SNAPSHOTS,
 } from "@sagong/api";
 import { NAMESPACE, serviceKind } from "@sagong/api/kinds";
 import type { NodeClient } from "@sagong/client/agent";
@@ -36,9 +35,6 @@ export interface OpenedRegistry {
   readonly webhooks: WebhookClient;
   readonly access: AccessControl;
 }
-
-/** API groups that are built into Sagong, but need definitions in Kubernetes. */
-const ADDED_GROUPS: ReadonlySet<string> = new Set([GATEWAYS.group, VOLUME_SNAPSHOTS.group]);
 
 /** Rejects if the settings of an authorizer are invalid. */
 export async function openRegistry(
