@@ -16,7 +16,7 @@ import {
   VOLUME_SNAPSHOTS,
 } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
-import { SERVICE_CIDRS } from "@sagong/api/kinds";
+import { SERVICE_CIDRS, STORAGE_VERSION_MIGRATIONS } from "@sagong/api/kinds";
 import type { NodeClient } from "@sagong/client/agent";
 import type { Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { AcmeStarter } from "./acme/starter.js";
@@ -63,6 +63,7 @@ import { ServiceAccountController } from "./service-account/reconciler.js";
 import { ServiceCidrController } from "./service-cidr/reconciler.js";
 import { StartOrderController } from "./start-order/reconciler.js";
 import { StatefulSetController } from "./stateful-set/reconciler.js";
+import { StorageVersionMigrator } from "./storage-version-migration/reconciler.js";
 import type { TokenSecretDependencies } from "./token-secret/plan.js";
 import { TokenSecretController } from "./token-secret/reconciler.js";
 import { TtlAfterFinishedController } from "./ttl-after-finished/reconciler.js";
@@ -198,6 +199,10 @@ export function deferredControllers(
         ]
       : []),
     ...(serves(VOLUME_ATTACHMENTS, VOLUME_SNAPSHOTS) ? driverControllers(settings, parts) : []),
+    // An emulated older release may serve only the beta version.
+    ...resources
+      .filter(({ group }) => group === STORAGE_VERSION_MIGRATIONS.group)
+      .map((served) => new StorageVersionMigrator(context, served)),
     ...(serves(SERVICE_CIDRS) ? [new ServiceCidrController(context)] : []),
     ...identityControllers(settings, context),
     ...(settings.ordersCertificates && serves(INGRESSES, INGRESS_CLASSES)

@@ -36,6 +36,7 @@ export const CONTROLLER_ACCOUNTS = [
   "start-order-controller",
   "statefulset-controller",
   "storage-driver-controller",
+  "storage-version-migrator-controller",
   "token-cleaner",
   "ttl-after-finished-controller",
   "validatingadmissionpolicy-status-controller",

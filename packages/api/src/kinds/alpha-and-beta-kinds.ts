@@ -21,6 +21,7 @@ import { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.js";
 import { RESOURCE_SLICE } from "./resource/resource-slice.js";
 import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.js";
+import { STORAGE_VERSION_MIGRATION } from "./storagemigration/storage-version-migration.js";
 import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy, workloadStrategy } from "./strategies.js";
 import { statusSubresource } from "./subresources.js";
 import { COLLECTION_VERBS } from "./verbs.js";
@@ -79,13 +80,6 @@ const STORED: readonly StoredKind[] = [
     namespaced: true,
     versions: ["v1alpha1"],
   },
-  {
-    group: "storagemigration.k8s.io",
-    resource: "storageversionmigrations",
-    kind: "StorageVersionMigration",
-    hasStatus: true,
-    versions: ["v1beta1"],
-  },
 ];
 
 /** A deprecated beta version is still served for this many minor releases of Kubernetes. */
@@ -100,6 +94,7 @@ export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [
   additionalVersionOf(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", {
     deprecation: deprecationWarning(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", 35),
   }),
+  additionalVersionOf(STORAGE_VERSION_MIGRATION, "v1beta1"),
   additionalVersionOf(IP_ADDRESS, "v1beta1", {
     deprecation: replacementWarning(IP_ADDRESS, "v1beta1", 34),
   }),

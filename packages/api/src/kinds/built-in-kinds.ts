@@ -82,6 +82,7 @@ import { CSI_STORAGE_CAPACITY } from "./storage/csi-storage-capacity.js";
 import { STORAGE_CLASS } from "./storage/storage-class.js";
 import { VOLUME_ATTACHMENT } from "./storage/volume-attachment.js";
 import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.js";
+import { STORAGE_VERSION_MIGRATION } from "./storagemigration/storage-version-migration.js";
 
 export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = [
   BINDING_OF_POD,
@@ -152,6 +153,7 @@ export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = 
   RESOURCE_CLAIM,
   RESOURCE_CLAIM_TEMPLATE,
   RESOURCE_SLICE,
+  STORAGE_VERSION_MIGRATION,
   VOLUME_SNAPSHOT_CLASS,
   VOLUME_SNAPSHOT_CONTENT,
   VOLUME_SNAPSHOT,

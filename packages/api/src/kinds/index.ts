@@ -127,6 +127,11 @@ export {
 export { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 export { SYSTEM_PRIORITY_CLASSES } from "./scheduling/system-priorities.js";
 export { defaultClassOf } from "./storage/storage-class.js";
+export {
+  type MigrationPhase,
+  migrationPhase,
+  STORAGE_VERSION_MIGRATIONS,
+} from "./storagemigration/storage-version-migration.js";
 export { storedTypeName } from "./stored-type.js";
 export { clientOwnedStrategy, type WithSpecAndStatus } from "./strategies.js";
 export { scaleSubresourceWithSelector, statusSubresource } from "./subresources.js";

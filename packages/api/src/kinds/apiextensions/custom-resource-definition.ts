@@ -7,12 +7,12 @@ import type {
   CustomResourceDefinitionSpec,
 } from "../../gen/apiextensions-v1.js";
 import type { Resource } from "../../resource.js";
-import { CREATED_AT, NAME } from "../columns.js";
+import { column, CREATED_AT, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { definitionCondition, withConditions } from "./definition-conditions.js";
+import { definitionCondition, isConditionTrue, withConditions } from "./definition-conditions.js";
 import { prepareSchemaChecks } from "./prepare-schema-checks.js";
 import { checkChangedDefinition, checkDefinition, checkNewDefinition } from "./definition-rules.js";
 
@@ -52,7 +52,22 @@ export const CUSTOM_RESOURCE_DEFINITION: KindDefinition<CustomResourceDefinition
     update: checkChangedDefinition,
   },
   warnings: NO_WARNINGS,
-  columns: [NAME, CREATED_AT],
+  columns: [
+    NAME,
+    column("Scope", ({ spec }) => spec.scope),
+    column("Versions", ({ spec }) =>
+      spec.versions
+        .filter(({ served }) => served)
+        .map(({ name, storage }) => (storage ? `${name}(storage)` : name))
+        .toSorted()
+        .join(","),
+    ),
+    CREATED_AT,
+    wideColumn("Group", ({ spec }) => spec.group),
+    wideColumn("Kind", ({ spec }) => spec.names.kind),
+    wideColumn("ShortNames", ({ spec }) => (spec.names.shortNames ?? []).join(",")),
+    { ...wideColumn("Established", (one) => isConditionTrue(one, "Established")), type: "boolean" },
+  ],
   selectableFields: [],
 };
 

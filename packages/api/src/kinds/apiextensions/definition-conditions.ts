@@ -12,6 +12,7 @@ export type DefinitionConditionType =
   | "KubernetesAPIApprovalPolicyConformant"
   | "NamesAccepted"
   | "NonStructuralSchema"
+  | "StorageMigrating"
   | "Terminating";
 
 export interface DefinitionCondition extends Pick<

@@ -261,6 +261,11 @@ export const CONTROLLER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> =
     resourceRule("update", "pods/finalizers"),
     EVENTS,
   ],
+  "storage-version-migrator-controller": [
+    resourceRule("create list patch", "*", "*"),
+    resourceRule("get", "customresourcedefinitions", "apiextensions.k8s.io"),
+    resourceRule("update", "storageversionmigrations/status", "storagemigration.k8s.io"),
+  ],
   "ttl-after-finished-controller": [resourceRule("delete get list watch", "jobs", "batch"), EVENTS],
   "ttl-controller": [resourceRule("list patch update watch", "nodes"), EVENTS],
   "validatingadmissionpolicy-status-controller": [
