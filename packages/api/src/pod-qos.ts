@@ -16,8 +16,10 @@ const COMPUTE = ["cpu", "memory"] as const;
  * and otherwise those of all containers.
  */
 export function qosClass({ spec }: Pod): string {
-  const parts: readonly Resources[] = spec?.resources
-    ? [spec.resources]
+  const ofPod = spec?.resources;
+  const hasOwn = Object.keys({ ...ofPod?.requests, ...ofPod?.limits }).length > 0;
+  const parts: readonly Resources[] = hasOwn
+    ? [ofPod]
     : [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((one) => one.resources);
   const amounts = (list: "limits" | "requests", name: string): bigint[] =>
     parts.map((part) => amountOf(part?.[list]?.[name]));

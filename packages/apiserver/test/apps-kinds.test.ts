@@ -41,7 +41,10 @@ testKinds([
         replicas: 1,
         podManagementPolicy: "OrderedReady",
         revisionHistoryLimit: 10,
-        updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0 } },
+        updateStrategy: {
+          type: "RollingUpdate",
+          rollingUpdate: { partition: 0, maxUnavailable: 1 },
+        },
         persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
         volumeClaimTemplates: [
           {

@@ -136,7 +136,7 @@ it("an expanded claim gets its new size when a pod mounts it again", async () =>
   const volume = before?.volumeName ?? "";
   await eventually(async () => {
     const { status } = await cluster.client.get(CLAIMS, key);
-    expect(status?.conditions).toMatchObject([{ type: "FileSystemResizePending" }]);
+    expect(status?.conditions?.map(({ type }) => type)).toContain("FileSystemResizePending");
   });
   expect(driver.calls).toContain(`enlarge ${volume} to ${2 * 1024 ** 3}`);
   await run("larger", "clone", "true");

@@ -3,6 +3,7 @@
  * changes that do not pass through the queue.
  */
 import {
+  CSI_DRIVERS,
   CSI_NODES,
   keyText,
   type KubeObject,
@@ -28,7 +29,12 @@ import type {
 } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import type { CSINode, StorageClass, VolumeAttachment } from "@sagong/api/gen/storage-v1";
+import type {
+  CSIDriver,
+  CSINode,
+  StorageClass,
+  VolumeAttachment,
+} from "@sagong/api/gen/storage-v1";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { IndexDefinition, Informer } from "@sagong/client/informer";
 import { AllocatedDevices } from "./allocated-devices.js";
@@ -74,6 +80,7 @@ export class ClusterInformers {
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #volumes: Informer<PersistentVolume>;
   readonly #classes: Informer<StorageClass>;
+  readonly #drivers: Informer<CSIDriver>;
   readonly #csiNodes: Informer<CSINode>;
   readonly #attachments: Informer<VolumeAttachment>;
   readonly #budgets: Informer<PodDisruptionBudget>;
@@ -83,6 +90,7 @@ export class ClusterInformers {
     volume: (name) => this.#volumes.get(name),
     volumes: () => this.#volumes.list(),
     storageClass: (name) => this.#classes.get(name ?? ""),
+    csiDriver: (name) => this.#drivers.get(name),
     csiNode: (nodeName) => this.#csiNodes.get(nodeName),
     attachments: (nodeName) => this.#volumesAttachedTo(nodeName),
   };
@@ -99,6 +107,7 @@ export class ClusterInformers {
     this.#claims = context.informer(PERSISTENT_VOLUME_CLAIMS);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
     this.#classes = context.informer(STORAGE_CLASSES);
+    this.#drivers = context.informer(CSI_DRIVERS);
     this.#csiNodes = context.informer(CSI_NODES);
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
     this.#budgets = context.informer(POD_DISRUPTION_BUDGETS);
@@ -115,7 +124,7 @@ export class ClusterInformers {
    */
   onStorageChange(changed: (claim?: Stored<PersistentVolumeClaim>) => void): void {
     this.#claims.onChange((now, before) => changed(now ?? before));
-    const others = [this.#volumes, this.#classes, this.#csiNodes, this.#attachments];
+    const others = [this.#volumes, this.#classes, this.#drivers, this.#csiNodes, this.#attachments];
     for (const one of others) one.onChange(() => changed());
   }
 

@@ -1,8 +1,11 @@
 /** Conditions in the status of an autoscaler. Pure. */
-import type { HorizontalPodAutoscalerCondition } from "@sagong/api/gen/autoscaling-v2";
+import type {
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerCondition,
+} from "@sagong/api/gen/autoscaling-v2";
 
 export interface ConditionUpdate {
-  readonly type: "AbleToScale" | "ScalingActive" | "ScalingLimited";
+  readonly type: "AbleToScale" | "ScaledToZero" | "ScalingActive" | "ScalingLimited";
   readonly status: "True" | "False";
   readonly reason: string;
   readonly message: string;
@@ -25,4 +28,20 @@ export function mergeConditions(
     conditions.set(finding.type, { ...finding, lastTransitionTime });
   }
   return [...conditions.values()];
+}
+
+/** Whether the autoscaler has stopped its target. A target that a user stopped stays stopped. */
+export function hasScaledToZero({ status }: HorizontalPodAutoscaler): boolean {
+  return (status?.conditions ?? []).some(
+    (one) => one.type === "ScaledToZero" && one.status === "True",
+  );
+}
+
+export function scaledToZeroCondition(isZero: boolean): ConditionUpdate {
+  return {
+    type: "ScaledToZero",
+    status: isZero ? "True" : "False",
+    reason: isZero ? "ScaledToZero" : "NotScaledToZero",
+    message: `the HPA controller ${isZero ? "scaled" : "did not scale"} the workload to zero`,
+  };
 }

@@ -1,7 +1,6 @@
 /**
  * Decides when to scale a workload to zero because its Services are idle, and when to start it
- * again. With an Object or External metric, the metrics decide instead, as with Kubernetes' feature
- * gate HPAScaleToZero. Pure.
+ * again. With an Object or External metric, the metrics decide instead, as in Kubernetes. Pure.
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { ScalingHistory } from "./behavior.js";

@@ -74,6 +74,20 @@ it("a workload stops after the idle timeout, and starts when its Service is used
   expect(await getReplicas()).toBe(1);
 });
 
+it("a higher minReplicas starts a workload that the autoscaler stopped, but not one that a user stopped", async () => {
+  await autoscale();
+  await cluster.elapse(100_000);
+  expect(await getReplicas()).toBe(0);
+  await cluster.client.patch(HORIZONTAL_POD_AUTOSCALERS, KEY, { spec: { minReplicas: 2 } }, MERGE);
+  await cluster.elapse(1_000);
+  expect(await getReplicas()).toBe(2);
+  const { status } = await cluster.client.get(HORIZONTAL_POD_AUTOSCALERS, KEY);
+  expect(status?.observedGeneration).toBe(2);
+  await cluster.client.patch(DEPLOYMENTS, KEY, { spec: { replicas: 0 } }, MERGE);
+  await cluster.elapse(30_000);
+  expect(await getReplicas()).toBe(0);
+});
+
 it("the on-demand mark is removed when the autoscaler is deleted or minReplicas is not 0", async () => {
   await autoscale();
   await cluster.until(async () => (await mark()) === "web");

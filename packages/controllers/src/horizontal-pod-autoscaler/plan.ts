@@ -36,9 +36,10 @@ export interface ScalingPlan {
 export function planByBounds(
   { minReplicas = 1, maxReplicas }: HorizontalPodAutoscalerSpec,
   { replicas, history }: { readonly replicas: number; readonly history: ScalingHistory },
+  isScaledToZero = false,
 ): ScalingPlan | undefined {
   const plan = { findings: [], metrics: [], failures: [], history };
-  if (replicas === 0 && minReplicas !== 0) {
+  if (replicas === 0 && minReplicas !== 0 && !isScaledToZero) {
     const message = "scaling is disabled since the replica count of the target is zero";
     const reason = "ScalingDisabled";
     const finding = { type: "ScalingActive", status: "False", reason, message } as const;

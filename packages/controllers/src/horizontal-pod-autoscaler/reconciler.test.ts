@@ -115,6 +115,7 @@ describe("HorizontalPodAutoscalerController", () => {
       "AbleToScale=True ReadyForNewScale",
       "ScalingActive=True ValidMetricFound",
       "ScalingLimited=True TooManyReplicas",
+      "ScaledToZero=False NotScaledToZero",
     ]);
     usedMilli = 5;
     await cluster.elapse(270_000);

@@ -30,7 +30,12 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import { initialHistory, type ScalingHistory, withChange } from "./behavior.js";
-import { type ConditionUpdate, mergeConditions } from "./conditions.js";
+import {
+  type ConditionUpdate,
+  hasScaledToZero,
+  mergeConditions,
+  scaledToZeroCondition,
+} from "./conditions.js";
 import { ExternalMetrics } from "./external-metrics.js";
 import { idleAtMs, planByTraffic, stopsWhenIdle } from "./idle-plan.js";
 import { OnDemandServices } from "./on-demand-services.js";
@@ -120,7 +125,11 @@ export class HorizontalPodAutoscalerController extends QueueController {
       this.#recordEvent(autoscaler, { type: "Warning", ...failure });
     const scaled = await this.#scale(autoscaler, target, plan);
     const isDone = plan.replicas !== undefined && scaled?.status !== "False";
-    await this.#updateStatus(autoscaler, [FOUND, ...plan.findings, ...(scaled ? [scaled] : [])], {
+    const findings = [FOUND, ...plan.findings, ...(scaled ? [scaled] : [])];
+    if (scaled?.status === "True") findings.push(scaledToZeroCondition(plan.replicas === 0));
+    else if (target.replicas > 0 && hasScaledToZero(autoscaler))
+      findings.push(scaledToZeroCondition(false));
+    await this.#updateStatus(autoscaler, findings, {
       currentReplicas: target.replicas,
       currentMetrics: plan.metrics,
       ...(isDone ? { desiredReplicas: plan.replicas } : {}),
@@ -143,7 +152,7 @@ export class HorizontalPodAutoscalerController extends QueueController {
     if (idle) return idle;
     // While the workload has traffic, it keeps one pod. Metrics decide only about additional pods.
     const spec = isOnDemand ? { ...wanted, minReplicas: 1 } : wanted;
-    const bounded = planByBounds(spec, { replicas, history });
+    const bounded = planByBounds(spec, { replicas, history }, hasScaledToZero(autoscaler));
     if (bounded) return bounded;
     const rivals = this.#autoscalers
       .index(BY_NAMESPACE)
@@ -255,8 +264,10 @@ export class HorizontalPodAutoscalerController extends QueueController {
     counts: Partial<NonNullable<HorizontalPodAutoscaler["status"]>> = {},
   ): Promise<void> {
     const before = autoscaler.status ?? { desiredReplicas: 0 };
-    const conditions = mergeConditions(before.conditions ?? [], findings, this.context.nowText());
-    const wanted = { ...before, ...counts, conditions };
+    const { generation: observedGeneration } = autoscaler.metadata;
+    const observed = findings.map((one) => ({ ...one, observedGeneration }));
+    const conditions = mergeConditions(before.conditions ?? [], observed, this.context.nowText());
+    const wanted = { ...before, ...counts, conditions, observedGeneration };
     const change = { object: autoscaler, wanted };
     await writeStatus(this.context.client, HORIZONTAL_POD_AUTOSCALERS, change);
   }

@@ -128,6 +128,31 @@ export function boundStatus(
   return { ...status, phase: "Bound", accessModes, capacity, ...current };
 }
 
+/** Sets the condition `Unused`, whose time shows since when no unfinished pod names the claim. */
+export function withUnusedCondition(
+  status: PersistentVolumeClaimStatus,
+  isNamed: boolean,
+  nowText: string,
+): PersistentVolumeClaimStatus {
+  const { conditions = [] } = status;
+  const wanted = isNamed ? IN_USE : UNUSED;
+  const old = conditions.find(({ type }) => type === "Unused");
+  if (old?.status === wanted.status) return status;
+  const condition = { type: "Unused", ...wanted, lastTransitionTime: nowText };
+  return { ...status, conditions: [...conditions.filter((one) => one !== old), condition] };
+}
+
+const IN_USE = {
+  status: "False",
+  reason: "PodUsingPVC",
+  message: "A pod is currently referencing this PVC",
+};
+const UNUSED = {
+  status: "True",
+  reason: "NoPodsUsingPVC",
+  message: "No pods are currently referencing this PVC",
+};
+
 export interface VolumePlan {
   readonly status: PersistentVolumeStatus;
   /** New finalizers. Omitted if they stay unchanged. */

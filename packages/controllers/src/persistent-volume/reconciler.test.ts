@@ -54,6 +54,28 @@ describe("PersistentVolumeController", () => {
     expect(taken.spec?.claimRef).toMatchObject({ name: "a", namespace: "default" });
   });
 
+  it("reports whether an unfinished pod names a bound claim", async () => {
+    const readConditions = async () => {
+      await cluster.elapse(100);
+      const { status } = await cluster.client.get(CLAIMS, keyOf("a"));
+      return status?.conditions?.map((one) => `${one.type}=${one.status}`);
+    };
+    await claim("a");
+    expect(await readConditions()).toBeUndefined();
+    await volume("v");
+    expect(await readConditions()).toEqual(["Unused=True"]);
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "a" } }];
+    const spec = { containers: [{ name: "c", image: "i" }], volumes };
+    const pod = await cluster.client.create(PODS, { metadata: keyOf("p"), spec });
+    expect(await readConditions()).toEqual(["Unused=False"]);
+    await cluster.client.update(
+      PODS,
+      { ...pod, status: { ...pod.status, phase: "Failed" } },
+      { subresource: "status" },
+    );
+    expect(await readConditions()).toEqual(["Unused=True"]);
+  });
+
   it("keeps a terminating claim until its pod is gone, and then releases the volume", async () => {
     await Promise.all([claim("a"), volume("v")]);
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "a" } }];

@@ -14,7 +14,7 @@ import {
   STORAGE_CLASSES,
   type Stored,
 } from "@sagong/api";
-import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import {
   bindingPatch,
@@ -25,7 +25,6 @@ import {
   VOLUME_PROTECTION,
 } from "@sagong/api/types";
 import {
-  BY_CLAIM,
   claimKeys,
   type Controller,
   type ControllerContext,
@@ -42,12 +41,15 @@ import {
   type ClaimEvent,
   planClaim,
   planVolume,
+  withUnusedCondition,
 } from "./plan.js";
 import { EXPANDED, planExpansion } from "./plan-expansion.js";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ status }) => (status?.phase === "Bound" ? [] : [""]),
 };
+/** Unfinished pods by their claims, including pods without a node. */
+const BY_CLAIM: IndexDefinition<Pod> = { keysOf: (pod) => (hasEnded(pod) ? [] : claimKeys(pod)) };
 const MERGE = { type: "merge" } as const;
 
 export class PersistentVolumeController implements Controller {
@@ -90,8 +92,8 @@ export class PersistentVolumeController implements Controller {
     });
     this.#classes.onChange(() => this.#enqueueUnboundClaims());
     this.#pods.onChange((now, before) => {
-      if (before && (!now || hasEnded(now)))
-        for (const key of claimKeys(before)) this.#claimQueue.add(key);
+      if (now && now.metadata.uid === before?.metadata.uid && !hasEnded(now)) return;
+      for (const key of [...claimKeys(before), ...claimKeys(now)]) this.#claimQueue.add(key);
     });
   }
 
@@ -114,7 +116,10 @@ export class PersistentVolumeController implements Controller {
       storageClass: this.#classes.get(classNameOf(claim) ?? ""),
       defaultClass: defaultClassOf(this.#classes.list()),
       node: this.#nodes.get(annotations?.[SELECTED_NODE] ?? ""),
-      isUsed: this.#pods.index(BY_CLAIM).get(key).length > 0,
+      isUsed: this.#pods
+        .index(BY_CLAIM)
+        .get(key)
+        .some(({ spec }) => spec?.nodeName),
     });
     const { client } = this.#context;
     switch (plan.kind) {
@@ -163,8 +168,15 @@ export class PersistentVolumeController implements Controller {
     }
     const patch = bindingPatch(claim, volume.metadata.name);
     const bound = patch ? await client.patch(CLAIMS, keyOf(claim), patch, MERGE) : claim;
-    const wanted = boundStatus(bound, volume);
-    await this.#expand(await writeStatus(client, CLAIMS, { object: bound, wanted }), volume);
+    const isNamed = this.#pods.index(BY_CLAIM).get(keyText(keyOf(claim))).length > 0;
+    const wanted = withUnusedCondition(
+      boundStatus(bound, volume),
+      isNamed,
+      this.#context.nowText(),
+    );
+    // Resizers and backups write to the same list of conditions.
+    const change = { object: bound, wanted, onlyThisVersion: true };
+    await this.#expand(await writeStatus(client, CLAIMS, change), volume);
   }
 
   async #expand(claim: Stored<PersistentVolumeClaim>, volume: PersistentVolume): Promise<void> {

@@ -118,6 +118,12 @@ describe("planStatefulSet()", () => {
       ["-1"],
     ],
     [
+      "replaces an old, unready pod first with Parallel",
+      ["0 old", "1 old ready", "2 old ready"],
+      { ...PARALLEL, ...rollingUpdateSpec({ maxUnavailable: 1 }) },
+      ["-0"],
+    ],
+    [
       "updates at least one pod if maxUnavailable rounds to zero",
       OLD,
       rollingUpdateSpec({ maxUnavailable: "10%" }),
@@ -153,6 +159,7 @@ describe("planStatefulSet()", () => {
 
   it("sets currentRevision when all pods are updated and ready", () => {
     expect(plan(NEW).status).toMatchObject({ currentRevision: "new", currentReplicas: 3 });
+    expect(plan(NEW, { updateStrategy: { type: "OnDelete" } }).status.currentRevision).toBe("new");
   });
 });
 

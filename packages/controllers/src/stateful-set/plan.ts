@@ -171,19 +171,16 @@ function selectPodsToUpdate({
   if (type === "OnDelete") return [];
   const from = first + (rollingUpdate?.partition ?? 0);
   const isOld = ({ pod }: Replica): boolean => revisionOf(pod) !== update.metadata.name;
-  if (rollingUpdate?.maxUnavailable !== undefined) {
-    const count = end - first;
-    const most = Math.max(1, resolvePercent(rollingUpdate.maxUnavailable, count, "down"));
-    const well = [...byOrdinal.values()].filter(({ isWell }) => isWell).length;
-    const old = [...byOrdinal.values()].filter((one) => one.ordinal >= from && isOld(one));
-    return nonTerminatingPods(old).slice(0, Math.max(0, most - (count - well)));
-  }
-  for (let ordinal = end - 1; ordinal >= from; ordinal--) {
-    const member = byOrdinal.get(ordinal);
-    if (member && isOld(member) && !isBeingDeleted(member.pod)) return [member.pod];
-    if (!member?.isWell) return [];
-  }
-  return [];
+  const count = end - first;
+  const most = Math.max(1, resolvePercent(rollingUpdate?.maxUnavailable ?? 1, count, "down"));
+  const all = [...byOrdinal.values()];
+  const budget = most - (count - all.filter(({ isWell }) => isWell).length);
+  const old = all.filter((one) => one.ordinal >= from && isOld(one));
+  // Replacing an unavailable pod costs no availability, and may repair it.
+  return nonTerminatingPods([
+    ...old.filter(({ isWell }) => !isWell),
+    ...old.filter(({ isWell }) => isWell).slice(0, Math.max(0, budget)),
+  ]);
 }
 
 function statusOf(
@@ -195,9 +192,9 @@ function statusOf(
   const readyReplicas = pods.filter(isReady).length;
   const updatedReplicas = lasting.filter((pod) => revisionOf(pod) === after).length;
   const wanted = set.spec?.replicas ?? 1;
-  const isComplete =
-    set.spec?.updateStrategy?.type !== "OnDelete" &&
-    [updatedReplicas, readyReplicas, pods.length].every((count) => count === wanted);
+  const isComplete = [updatedReplicas, readyReplicas, pods.length].every(
+    (count) => count === wanted,
+  );
   const counts = {
     readyReplicas,
     currentReplicas: isComplete

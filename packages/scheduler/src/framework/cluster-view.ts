@@ -3,7 +3,7 @@ import type { Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { DeviceClass, ResourceClaim, ResourceSlice } from "@sagong/api/gen/resource-v1";
-import type { CSINode, StorageClass } from "@sagong/api/gen/storage-v1";
+import type { CSIDriver, CSINode, StorageClass } from "@sagong/api/gen/storage-v1";
 import type { NamespaceLabels } from "./affinity-term.js";
 import type { ImageSpread } from "./image-spread.js";
 import type { Nominations } from "./nominations.js";
@@ -36,6 +36,7 @@ export interface StorageView {
   volume(name: string): PersistentVolume | undefined;
   volumes(): readonly PersistentVolume[];
   storageClass(name: string | undefined): StorageClass | undefined;
+  csiDriver(name: string): CSIDriver | undefined;
   /** The storage drivers on a node, with their limits. */
   csiNode(nodeName: string): CSINode | undefined;
   /**
@@ -50,6 +51,7 @@ export const NO_STORAGE: StorageView = {
   volume: () => undefined,
   volumes: () => [],
   storageClass: () => undefined,
+  csiDriver: () => undefined,
   csiNode: () => undefined,
   attachments: () => new Map(),
 };

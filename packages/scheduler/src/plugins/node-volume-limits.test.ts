@@ -10,6 +10,8 @@ const FULL = "node(s) exceed max volume count";
 interface NodeSetup {
   readonly there?: readonly Pod[];
   readonly limit?: number;
+  readonly installed?: string;
+  readonly isRequired?: boolean;
   readonly attached?: readonly string[];
 }
 
@@ -19,7 +21,7 @@ interface NodeSetup {
  */
 function refusalReasonOf(
   incoming: Pod,
-  { there = [], limit, attached = [] }: NodeSetup,
+  { there = [], limit, attached = [], installed = DRIVER, isRequired }: NodeSetup,
 ): string | undefined {
   const disks = Array.from({ length: 9 }, (_, i) => `d${i + 1}`);
   const csi = (name: string) => ({ spec: { csi: { driver: DRIVER, volumeHandle: name } } });
@@ -33,9 +35,13 @@ function refusalReasonOf(
     {
       storageClass: (name) =>
         name === "disks" ? { metadata: { name }, provisioner: DRIVER } : undefined,
+      csiDriver: (name) => ({
+        metadata: { name },
+        spec: { preventPodSchedulingIfMissing: isRequired },
+      }),
       csiNode: () => ({
         metadata: { name: "n" },
-        spec: { drivers: [{ name: DRIVER, nodeID: "n", allocatable }] },
+        spec: { drivers: [{ name: installed, nodeID: "n", allocatable }] },
       }),
       attachments: () => new Map(attached.map((handle) => [`${DRIVER}/${handle}`, DRIVER])),
     },
@@ -93,6 +99,14 @@ describe("NodeVolumeLimits", () => {
       podWith("p", "folder"),
       { there: [podWith("q", "d1")], limit: 1 },
       undefined,
+    ],
+    ["a missing driver", podWith("p", "d1"), { installed: "other" }, undefined],
+    ["a required driver", podWith("p", "d1"), { isRequired: true }, undefined],
+    [
+      "a required driver that is missing",
+      podWith("p", "d1"),
+      { installed: "other", isRequired: true },
+      `${DRIVER} CSI driver is not installed on the node`,
     ],
     ["any number of volumes without a limit", podWith("p", "d1", "d2", "d3"), {}, undefined],
   ])("enforces the volume limits of a node's drivers: %s", (_, incoming, facts, expected) => {

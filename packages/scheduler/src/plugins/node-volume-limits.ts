@@ -23,9 +23,21 @@ export const nodeVolumeLimits: FilterPlugin = {
   filter: ({ pod }, { storage }) => {
     const wanted = volumesOf(pod, storage);
     if (wanted.size === 0) return undefined;
+    const required = [...wanted.values()].filter(
+      (driver) => storage.csiDriver(driver)?.spec.preventPodSchedulingIfMissing,
+    );
     return (node) => {
       const nodeName = node.node.metadata.name;
-      const limits = limitsOf(storage.csiNode(nodeName));
+      const csiNode = storage.csiNode(nodeName);
+      const missing = required.find(
+        (driver) => !csiNode?.spec.drivers?.some(({ name }) => name === driver),
+      );
+      if (missing)
+        return {
+          reasons: [`${missing} CSI driver is not installed on the node`],
+          resolvable: false,
+        };
+      const limits = limitsOf(csiNode);
       if (![...wanted.values()].some((driver) => limits.has(driver))) return undefined;
       const there = new Map(storage.attachments(nodeName));
       for (const one of node.pods())

@@ -4,11 +4,14 @@ import { STATEFUL_SET } from "./stateful-set.js";
 const type = "RollingUpdate";
 
 it.each([
-  [undefined, { type, rollingUpdate: { partition: 0 } }],
-  [{ rollingUpdate: { partition: 2 } }, { type, rollingUpdate: { partition: 2 } }],
+  [undefined, { type, rollingUpdate: { partition: 0, maxUnavailable: 1 } }],
+  [
+    { rollingUpdate: { partition: 2 } },
+    { type, rollingUpdate: { partition: 2, maxUnavailable: 1 } },
+  ],
   [
     { type, rollingUpdate: {} },
-    { type, rollingUpdate: { partition: 0 } },
+    { type, rollingUpdate: { partition: 0, maxUnavailable: 1 } },
   ],
   [{ type }, { type }],
   [{ type: "OnDelete" }, { type: "OnDelete" }],

@@ -66,7 +66,9 @@ function applyStatefulSetDefaults(set: StatefulSet): StatefulSet {
       updateStrategy: {
         ...spec.updateStrategy,
         type: type ?? "RollingUpdate",
-        ...(isRolling ? { rollingUpdate: { partition: 0, ...rollingUpdate } } : {}),
+        ...(isRolling
+          ? { rollingUpdate: { partition: 0, maxUnavailable: 1, ...rollingUpdate } }
+          : {}),
       },
       persistentVolumeClaimRetentionPolicy: {
         whenDeleted: retention?.whenDeleted ?? "Retain",

@@ -18,7 +18,7 @@ export function validateAutoscaler(
   validateIdleTimeout(metadata.annotations?.[IDLE_TIMEOUT], errors);
   const { minReplicas, behavior } = spec;
   const maxReplicas = spec.maxReplicas ?? 0;
-  // Kubernetes allows 0 with the feature gate HPAScaleToZero.
+  // Kubernetes allows 0 only with an Object or External metric.
   if (minReplicas !== undefined && minReplicas < 0)
     errors.invalid("spec.minReplicas", minReplicas, "must be greater than or equal to 0");
   if (maxReplicas === 0) errors.required("spec.maxReplicas", "must be set and greater than 0");

@@ -5,7 +5,7 @@ import type { Resource } from "../../resource.js";
 import { HORIZONTAL_POD_AUTOSCALERS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateAutoscaler, validateAutoscalerStatus } from "./autoscaler-rules.js";
@@ -31,7 +31,7 @@ export const HORIZONTAL_POD_AUTOSCALER: KindDefinition<HorizontalPodAutoscaler> 
   subresources: [statusSubresource(HORIZONTAL_POD_AUTOSCALERS)],
   storage: { folder: FOLDER },
   defaults: applyAutoscalerDefaults,
-  strategy: specAndStatusStrategy<HorizontalPodAutoscaler>({ desiredReplicas: 0 }),
+  strategy: workloadStrategy<HorizontalPodAutoscaler>({ desiredReplicas: 0 }),
   rules: {
     ...METADATA_ONLY,
     always: validateAutoscaler,

@@ -99,6 +99,9 @@ describe("findViolations()", () => {
       "forbidden sysctls (net.ipv4.tcp_rmem)",
     );
     expect(describeViolations({ securityContext: { sysctls } }, "baseline", "v1.32")).toBe("");
+    const securityContext = { sysctls: [{ name: "net.ipv4.tcp_notsent_lowat", value: "1" }] };
+    expect(describeViolations({ securityContext }, "baseline", "v1.36")).toContain("sysctls");
+    expect(describeViolations({ securityContext }, "baseline")).toBe("");
     const root = { containers: [container({ ...GOOD, runAsNonRoot: false })], hostUsers: false };
     expect(describeViolations(root, "restricted", "v1.34")).toContain("runAsNonRoot");
     expect(describeViolations(root, "restricted")).toBe("");

@@ -40,6 +40,7 @@ const KEEPALIVE = [
   "net.ipv4.tcp_keepalive_probes",
 ];
 const BUFFERS = ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"];
+const SENDING = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"];
 
 const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   ["appArmorProfile", [[0, appArmorProfile]]],
@@ -79,6 +80,7 @@ const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
       [27, createSysctlCheck(RESERVED_PORTS)],
       [29, createSysctlCheck(RESERVED_PORTS, ...KEEPALIVE)],
       [32, createSysctlCheck(RESERVED_PORTS, ...KEEPALIVE, ...BUFFERS)],
+      [37, createSysctlCheck(RESERVED_PORTS, ...KEEPALIVE, ...BUFFERS, ...SENDING)],
     ],
   ],
   ["windowsHostProcess", [[0, windowsHostProcess]]],

@@ -1,5 +1,6 @@
 /** Builds the cluster view for the scheduler's plugins from the known data. Pure. */
 import {
+  CSI_DRIVERS,
   CSI_NODES,
   DEVICE_CLASSES,
   NAMESPACES,
@@ -75,6 +76,7 @@ function storageOf(facts: Facts, namespace: string | undefined): StorageView | u
     volume: (name) => volumes.find(({ metadata }) => metadata.name === name),
     volumes: () => volumes,
     storageClass: (name) => classes.find(({ metadata }) => metadata.name === name),
+    csiDriver: (name) => facts.list(CSI_DRIVERS)?.find(({ metadata }) => metadata.name === name),
     csiNode: (name) => facts.list(CSI_NODES)?.find(({ metadata }) => metadata.name === name),
     attachments: () => new Map(),
   };
