@@ -1,10 +1,10 @@
 /**
  * Administration of encryption and audit logs: encrypts the stored data, changes keys, and looks up
- * who did what.
+ * who did what. Also covers admission from files, and objects that cannot be decrypted.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
@@ -53,6 +53,32 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
     writeFileSync(encryption, JSON.stringify(configuration));
   }
 
+  /** A policy and a failing webhook refuse all objects whose label `guard` names them. */
+  function writeAdmissionFiles(): void {
+    const head = "apiVersion: admissionregistration.k8s.io/v1, metadata: { name: a.static.k8s.io }";
+    const rules =
+      "[{ apiGroups: ['*'], apiVersions: ['*'], operations: [CREATE], resources: ['*'] }]";
+    const manifests = {
+      ValidatingAdmissionPolicy: `{ ${head}, kind: ValidatingAdmissionPolicy, spec: { validations: [{ expression: "false" }],
+        matchConstraints: { resourceRules: ${rules}, objectSelector: { matchLabels: { guard: policy } } } } }\n---
+        { ${head}, kind: ValidatingAdmissionPolicyBinding, spec: { policyName: a.static.k8s.io, validationActions: [Deny] } }`,
+      MutatingAdmissionWebhook: `{ ${head}, kind: MutatingWebhookConfiguration, webhooks: [{ name: a.example.com, rules: ${rules},
+        objectSelector: { matchLabels: { guard: webhook } }, sideEffects: None, admissionReviewVersions: [v1],
+        clientConfig: { url: "https://${member?.endpoint}" } }] }`,
+    };
+    const plugins = Object.entries(manifests).map(([name, text]) => {
+      mkdirSync(join(dir, name));
+      writeFileSync(join(dir, name, "a.yaml"), text);
+      return { name, configuration: { staticManifestsDir: join(dir, name) } };
+    });
+    const file = {
+      kind: "AdmissionConfiguration",
+      apiVersion: "apiserver.config.k8s.io/v1",
+      plugins,
+    };
+    writeFileSync(join(dir, "admission.json"), JSON.stringify(file));
+  }
+
   beforeAll(async () => {
     symlinkSync(kubectl ?? "", `${dir}/kubectl`);
     symlinkSync(SAGONG, `${dir}/sagong`);
@@ -64,6 +90,7 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
     );
     [member] = await storeCluster(join(dir, "store"), { count: 1 });
     await member?.start();
+    writeAdmissionFiles();
     const [port, objectPort] = await freePorts(2);
     server = spawn(
       process.execPath,
@@ -77,6 +104,7 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
         `--kubeconfig=${dir}/kubeconfig`,
         `--encryption-provider-config=${encryption}`,
         "--encryption-provider-config-automatic-reload",
+        `--admission-control-config-file=${dir}/admission.json`,
         `--audit-policy-file=${policy}`,
         `--audit-log-path=${log}`,
       ],
@@ -119,6 +147,48 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
     useKeys("new");
     const word = "kubectl get secret word -o jsonpath='{.data.word}' | base64 -d";
     expect(await runCommand(word)).toBe("swordfish");
+  });
+
+  it("applies admission from files, also to webhook configurations, but not to reviews", async () => {
+    const create = (group: string, kind: string, guard: string) =>
+      runCommand(
+        `echo '${JSON.stringify({ apiVersion: `${group}.k8s.io/v1`, kind, metadata: { name: "a", labels: { guard } } })}' | kubectl create --validate=false -f -`,
+      );
+    const kind = "ValidatingWebhookConfiguration";
+    await expect(create("admissionregistration", kind, "policy")).rejects.toThrow("denied request");
+    await expect(create("admissionregistration", kind, "webhook")).rejects.toThrow(
+      "failed calling webhook",
+    );
+    await create("authentication", "SelfSubjectReview", "webhook");
+  });
+
+  it("deletes an unreadable object for users with the special right, and its cache recovers", async () => {
+    const path = "/api/v1/namespaces/default/secrets";
+    const remove = (name: string, more = "") =>
+      runCommand(
+        `kubectl delete --raw '${path}${name}?ignoreStoreReadErrorWithClusterBreakingPotential=true'${more}`,
+      );
+    await runCommand(
+      "kubectl create rolebinding jane --clusterrole=system:aggregate-to-edit --user=jane",
+    );
+    await runCommand("sagong kv put /registry/secrets/default/lost k8s:enc:aesgcm:v1:gone:x");
+    await expect(runCommand("kubectl delete secret lost")).rejects.toThrow("unable to transform");
+    await expect(remove("/lost", " --as=jane")).rejects.toThrow(
+      "cannot unsafe-delete-ignore-read-errors",
+    );
+    await expect(remove("/lost", "'&gracePeriodSeconds=1'")).rejects.toThrow(
+      "cannot be set together",
+    );
+    await expect(remove("")).rejects.toThrow("DELETECOLLECTION");
+    await expect(remove("/word")).rejects.toThrow("is readable");
+    await remove("/lost", "'&dryRun=All'");
+    await remove("/lost");
+    await runCommand("kubectl create secret generic later");
+    await retryUntil("the cache has the new secret", LIMIT_MS, async () => {
+      expect(await runCommand(`kubectl get --raw '${path}?resourceVersion=0'`)).toContain(
+        '"later"',
+      );
+    });
   });
 
   it("records who deleted a deployment in the audit log", async () => {

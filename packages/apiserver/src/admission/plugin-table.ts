@@ -34,6 +34,7 @@ import { podTolerationRestriction } from "./pod-toleration-restriction.js";
 import { NODE_DECLARED_FEATURE_VALIDATOR, POD_RESIZE_VALIDATOR } from "./pod-resize.js";
 import { POD_TOPOLOGY_LABELS } from "./pod-topology-labels.js";
 import { PRIORITY } from "./priority.js";
+import type { StaticManifests } from "./read-static-manifests.js";
 import { RUNTIME_CLASS } from "./runtime-class.js";
 import { SERVICE_ACCOUNT } from "./service-account.js";
 import { START_ORDER } from "./start-order.js";
@@ -46,6 +47,7 @@ export interface PluginDependencies {
   readonly logger: Logger;
   /** Undefined in simulations, which must not call external servers. */
   readonly webhooks?: WebhookClient;
+  readonly manifests?: StaticManifests;
 }
 
 export interface PluginEntry {
@@ -130,17 +132,25 @@ export const PLUGIN_TABLE: readonly PluginEntry[] = [
   always(NODE_DECLARED_FEATURE_VALIDATOR),
   always(POD_RESIZE_VALIDATOR),
   always(START_ORDER),
-  { name: "MutatingAdmissionPolicy", isDefault: true, make: () => mutatingPolicies() },
+  {
+    name: "MutatingAdmissionPolicy",
+    isDefault: true,
+    make: ({ manifests }) => mutatingPolicies(manifests),
+  },
   {
     name: "MutatingAdmissionWebhook",
     isDefault: true,
-    make: ({ webhooks, logger }) => webhooks && mutatingWebhooks({ webhooks, logger }),
+    make: ({ webhooks, ...rest }) => webhooks && mutatingWebhooks({ webhooks, ...rest }),
   },
-  { name: "ValidatingAdmissionPolicy", isDefault: true, make: () => validatingPolicies() },
+  {
+    name: "ValidatingAdmissionPolicy",
+    isDefault: true,
+    make: ({ manifests }) => validatingPolicies(manifests),
+  },
   {
     name: "ValidatingAdmissionWebhook",
     isDefault: true,
-    make: ({ webhooks, logger }) => webhooks && validatingWebhooks({ webhooks, logger }),
+    make: ({ webhooks, ...rest }) => webhooks && validatingWebhooks({ webhooks, ...rest }),
   },
   { name: RESOURCE_QUOTA, isDefault: true, make: () => undefined },
   onDemand(ALWAYS_DENY),

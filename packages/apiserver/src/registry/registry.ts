@@ -47,6 +47,7 @@ import { listComponents } from "./component-statuses.js";
 import { listComputed } from "./computed-objects.js";
 import { createObject } from "./create-object.js";
 import { deleteObject } from "./delete-object.js";
+import { deleteUnreadable } from "./delete-unreadable.js";
 import { FieldOwnership } from "./field-ownership.js";
 import { type ListedObjects, listMetadata, listObjects, type ListQuery } from "./list-objects.js";
 import { ObjectCache } from "./object-cache.js";
@@ -425,6 +426,10 @@ export class Registry {
     context: WriteContext,
   ): Promise<KubeObject> {
     return deleteObject({ kind, key, options, context }, this.#writes);
+  }
+
+  deleteUnreadable(target: RequestTarget): Promise<void> {
+    return deleteUnreadable(target, this.#writes);
   }
 }
 

@@ -6,8 +6,10 @@ import {
   keyOf,
   type KubeObject,
   type ObjectKey,
+  parseQueryBoolean,
   runWithPauses,
 } from "@sagong/api";
+import { requireAccess } from "@sagong/api/access";
 import { checkObjectSize, parseInteger } from "@sagong/api/codec";
 import { type ExpectedKind, readObject } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
@@ -23,9 +25,30 @@ import { sendList, sendObject, sendStatus } from "./send-response.js";
 export async function handleDelete(call: ResourceCall): Promise<void> {
   const { resource } = call;
   const key = keyOfCall(call);
-  const object = await deleteOne(call, key, await parseDeleteOptions(call));
+  const deletion = await parseDeleteOptions(call);
+  if (deletion.ignoresReadErrors) return handleUnsafeDelete(call, key, deletion);
+  const object = await deleteOne(call, key, deletion);
   if (resource.strategy.returnsDeleted || isTerminating(call, object))
     return sendObject(call, object);
+  return sendDeleted(call, key, object.metadata.uid);
+}
+
+async function handleUnsafeDelete(
+  call: ResourceCall,
+  key: ObjectKey,
+  { dryRun }: ParsedDeleteOptions,
+): Promise<void> {
+  const { resource: kind, user } = call;
+  const { registry } = call.server;
+  const { group, version, resource } = kind;
+  const verb = "unsafe-delete-ignore-read-errors";
+  await requireAccess(registry.authorizer, user, { verb, group, version, resource, ...key });
+  await registry.deleteUnreadable({ kind, key, context: { ...SERVER_CONTEXT, user, dryRun } });
+  return sendDeleted(call, key);
+}
+
+function sendDeleted(call: ResourceCall, key: ObjectKey, uid?: string): Promise<void> {
+  const { resource } = call;
   return sendStatus(call, {
     kind: "Status",
     apiVersion: "v1",
@@ -35,7 +58,7 @@ export async function handleDelete(call: ResourceCall): Promise<void> {
       name: key.name,
       ...(resource.group === "" ? {} : { group: resource.group }),
       kind: resource.resource,
-      uid: object.metadata.uid,
+      uid,
     },
   });
 }
@@ -68,6 +91,7 @@ export async function handleDeleteCollection(call: ResourceCall): Promise<void> 
 interface ParsedDeleteOptions {
   readonly options: DeleteOptions;
   readonly dryRun: boolean;
+  readonly ignoresReadErrors: boolean;
 }
 
 async function deleteOne(
@@ -85,11 +109,21 @@ async function deleteOne(
   return object;
 }
 
+const IGNORE_READ_ERRORS = "ignoreStoreReadErrorWithClusterBreakingPotential";
+/** Options that need a readable object. */
+const OF_READABLE = [
+  "propagationPolicy",
+  "orphanDependents",
+  "gracePeriodSeconds",
+  "preconditions",
+] as const;
+
 /** DeleteOptions of meta/v1, from the body or, without a body, from the query. */
 interface RawDeleteOptions extends KubeObject {
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: string;
   readonly orphanDependents?: boolean;
+  readonly [IGNORE_READ_ERRORS]?: boolean;
   readonly dryRun?: readonly string[];
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
 }
@@ -111,6 +145,17 @@ async function parseDeleteOptions(call: ResourceCall): Promise<ParsedDeleteOptio
   if (propagationPolicy !== undefined && !POLICIES.includes(propagationPolicy))
     errors.notSupported("propagationPolicy", propagationPolicy, [...POLICIES, "nil"]);
   checkDryRun(dryRun, errors);
+  const ignoresReadErrors = options[IGNORE_READ_ERRORS] ?? false;
+  if (ignoresReadErrors) {
+    if (call.info.name === undefined)
+      errors.invalid(
+        IGNORE_READ_ERRORS,
+        true,
+        "is not allowed with DELETECOLLECTION, try again after removing the option",
+      );
+    for (const name of OF_READABLE.filter((one) => options[one] !== undefined))
+      errors.invalid(IGNORE_READ_ERRORS, true, `cannot be set together with .${name}`);
+  }
   if (errors.causes.length > 0) throw invalidOptions("DeleteOptions", errors.causes);
   const policyOfOrphans = orphanDependents ? "Orphan" : "Background";
   return {
@@ -121,6 +166,7 @@ async function parseDeleteOptions(call: ResourceCall): Promise<ParsedDeleteOptio
       ...options.preconditions,
     },
     dryRun: dryRun.length > 0,
+    ignoresReadErrors,
   };
 }
 
@@ -149,6 +195,7 @@ function queryOptions({ searchParams }: RequestUrl): RawDeleteOptions {
     // The generated type is `number`, also for an int64.
     ...(seconds === undefined ? {} : { gracePeriodSeconds: seconds as number }),
     ...(propagationPolicy === undefined ? {} : { propagationPolicy }),
+    [IGNORE_READ_ERRORS]: parseQueryBoolean(searchParams.get(IGNORE_READ_ERRORS)),
     dryRun: searchParams.getAll("dryRun").filter((value) => value !== ""),
   };
 }

@@ -40,6 +40,7 @@ import type {
 } from "./storage.js";
 import { TransactionBatcher } from "./transaction-batcher.js";
 import type { WriteBatcher } from "./write-batcher.js";
+import { UnreadableObjectError } from "./unreadable-object-error.js";
 
 /** Number of keys per read if there is no limit, so that memory usage is bounded. */
 const PAGE_KEYS = 10_000;
@@ -256,7 +257,11 @@ export class KvStorage implements Storage {
 
   #decode(kv: KeyValue): StorageEntry {
     const { modRevision: version, value } = kv;
-    return { object: this.#codec.decode(keyBelowRoot(kv), value), version, bytes: value.length };
+    try {
+      return { object: this.#codec.decode(keyBelowRoot(kv), value), version, bytes: value.length };
+    } catch (error) {
+      throw new UnreadableObjectError(keyBelowRoot(kv), version, error);
+    }
   }
 }
 

@@ -304,7 +304,8 @@ export class WatchCache {
         }
       } catch (error) {
         if (signal.aborted) return;
-        if (isApiError(error, "Expired")) known = false;
+        // A watch cannot pass an unreadable value, even after that value was deleted.
+        if (isApiError(error, "Expired", "StorageReadError")) known = false;
         logger.warn("watch of the store is being retried", {
           prefix: this.#prefix,
           error: errorText(error),

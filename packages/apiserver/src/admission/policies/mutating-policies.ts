@@ -19,13 +19,18 @@ import { findParams } from "./find-params.js";
 import { PolicyCache } from "./policy-cache.js";
 import type { BoundPolicy } from "./policy-list.js";
 import type * as PolicyMutations from "./policy-mutations.js";
+import type { StaticManifests } from "../read-static-manifests.js";
 
 const NAME = "MutatingAdmissionPolicy";
 
 type BoundMutatingPolicy = BoundPolicy<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>;
 
-export function mutatingPolicies(): AdmissionPlugin {
-  const known = new PolicyCache(MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING);
+export function mutatingPolicies(manifests?: StaticManifests): AdmissionPlugin {
+  const known = new PolicyCache(
+    MUTATING_ADMISSION_POLICY,
+    MUTATING_ADMISSION_POLICY_BINDING,
+    manifests,
+  );
   return {
     name: NAME,
     operations: ["create", "update"],

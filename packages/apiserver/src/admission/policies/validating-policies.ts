@@ -22,14 +22,19 @@ import { PolicyCache } from "./policy-cache.js";
 import type { BoundPolicy } from "./policy-list.js";
 import type * as PolicyVerdicts from "./policy-validator.js";
 import type { Denial, PolicyValidator } from "./policy-validator.js";
+import type { StaticManifests } from "../read-static-manifests.js";
 
 type BoundValidatingPolicy = BoundPolicy<
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding
 >;
 
-export function validatingPolicies(): AdmissionPlugin {
-  const known = new PolicyCache(VALIDATING_ADMISSION_POLICY, VALIDATING_ADMISSION_POLICY_BINDING);
+export function validatingPolicies(manifests?: StaticManifests): AdmissionPlugin {
+  const known = new PolicyCache(
+    VALIDATING_ADMISSION_POLICY,
+    VALIDATING_ADMISSION_POLICY_BINDING,
+    manifests,
+  );
   return {
     name: "ValidatingAdmissionPolicy",
     operations: ["connect", "create", "delete", "update"],

@@ -6,10 +6,10 @@
  * AW2 Mutating webhooks are called one after the other, sorted by configuration name. They are called
  *     again if others have changed the object since (`reinvocationPolicy`). Validating webhooks are
  *     called in parallel.
- * AW3 Webhooks are never called for writes of webhook configurations and policies, so that a broken one
- *     can always be deleted.
+ * AW3 Stored webhooks are never called for writes of webhook configurations and policies, so that a broken one
+ *     can always be deleted. Webhooks from files are called for these writes too, and come first.
  */
-import { internalError, type KubeObject, type Resource } from "@sagong/api";
+import { internalError, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import {
   type KindDefinition,
@@ -24,6 +24,7 @@ import { finishMutation } from "../matching/mutated-object.js";
 import { Reinvocation } from "../matching/reinvocation.js";
 import { isSubresourceSideEffect } from "../matching/subresource.js";
 import { VersionedAttributes, kindOfWrite } from "../matching/versioned-attributes.js";
+import type { StaticManifests } from "../read-static-manifests.js";
 import { checkMatchConditions } from "./check-match-conditions.js";
 import { sendAdmissionReview, WebhookFailure } from "./send-admission-review.js";
 import { type Configuration, type PreparedWebhook, WebhookList } from "./webhook-list.js";
@@ -31,6 +32,7 @@ import { type Configuration, type PreparedWebhook, WebhookList } from "./webhook
 export interface WebhookPluginDependencies {
   readonly webhooks: WebhookClient;
   readonly logger: Logger;
+  readonly manifests?: StaticManifests;
 }
 
 const MUTATING = "MutatingAdmissionWebhook";
@@ -40,7 +42,7 @@ const ALWAYS = {
 } as const;
 
 export function mutatingWebhooks(dependencies: WebhookPluginDependencies): AdmissionPlugin {
-  const hooks = new WebhookCache(MUTATING_WEBHOOK_CONFIGURATION);
+  const hooks = new WebhookCache(MUTATING_WEBHOOK_CONFIGURATION, dependencies.manifests);
   return {
     name: MUTATING,
     ...ALWAYS,
@@ -57,7 +59,7 @@ export function mutatingWebhooks(dependencies: WebhookPluginDependencies): Admis
 }
 
 export function validatingWebhooks(dependencies: WebhookPluginDependencies): AdmissionPlugin {
-  const hooks = new WebhookCache(VALIDATING_WEBHOOK_CONFIGURATION);
+  const hooks = new WebhookCache(VALIDATING_WEBHOOK_CONFIGURATION, dependencies.manifests);
   return {
     name: "ValidatingAdmissionWebhook",
     ...ALWAYS,
@@ -79,8 +81,10 @@ const NONE: readonly PreparedWebhook[] = [];
 class WebhookCache {
   readonly #resource: Resource<Configuration>;
   readonly #lists = new WeakMap<readonly Configuration[], WebhookList>();
+  readonly #static: readonly Stored<Configuration>[];
 
-  constructor(resource: Resource<Configuration>) {
+  constructor(resource: Resource<Configuration>, manifests?: StaticManifests) {
+    this.#static = manifests?.(resource) ?? [];
     this.#resource = resource;
   }
 
@@ -91,8 +95,17 @@ class WebhookCache {
     const configurations = reader.all(this.#resource);
     if (configurations instanceof Promise)
       return configurations.then(() => this.of(request, reader));
-    if (configurations.length === 0 || isExempt(request.kind) || isSubresourceSideEffect(request))
-      return NONE;
+    const stored = isExempt(request.kind) ? NONE : this.#match(configurations, request, reader);
+    if (this.#static.length === 0) return stored;
+    return [...this.#match(this.#static, request, reader), ...stored];
+  }
+
+  #match(
+    configurations: readonly Stored<Configuration>[],
+    request: AdmissionRequest,
+    reader: AdmissionReader,
+  ): readonly PreparedWebhook[] {
+    if (configurations.length === 0 || isSubresourceSideEffect(request)) return NONE;
     let list = this.#lists.get(configurations);
     if (!list) {
       list = new WebhookList(configurations, reader.catalogue);

@@ -12,6 +12,7 @@ import {
 import { NAMESPACE, serviceKind } from "@sagong/api/kinds";
 import type { NodeClient } from "@sagong/client/agent";
 import { createAdmission } from "../../admission/create-admission.js";
+import { readStaticManifests } from "../../admission/read-static-manifests.js";
 import { DEFAULT_AUTHORIZERS } from "../../authorizers/authorizer-settings.js";
 import { openAuthorizers } from "../../authorizers/open-authorizers.js";
 import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
@@ -51,8 +52,9 @@ export async function openRegistry(
   });
   opened.add(() => webhooks.close());
   const access = await openAccessControl(options, dependencies);
+  const manifests = await readStaticManifests(options.admission ?? {}, schema, logger);
   const registry = new Registry({
-    admission: createAdmission(options.admission ?? {}, { webhooks, logger }),
+    admission: createAdmission(options.admission ?? {}, { webhooks, logger, manifests }),
     schema,
     storage,
     clock,
