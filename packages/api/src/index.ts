@@ -111,6 +111,13 @@ export {
   VOLUME_SNAPSHOT_CONTENTS,
   VOLUME_SNAPSHOTS,
 } from "./resources.js";
+export {
+  EMULATED_VERSIONS,
+  EmulatedVersionError,
+  emulationInfo,
+  isIntroducedBy,
+  parseEmulatedMinor,
+} from "./emulated-version.js";
 export { RuntimeConfigError, servedKinds } from "./runtime-config.js";
 export {
   DEFAULT_NODE_PORTS,

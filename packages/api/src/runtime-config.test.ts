@@ -3,8 +3,8 @@ import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
 import { apiVersionOf } from "./resource.js";
 import { servedKinds } from "./runtime-config.js";
 
-const servedKindNames = (text: string): string[] =>
-  servedKinds(text).map((kind) => `${apiVersionOf(kind)} ${kind.resource}`);
+const servedKindNames = (text: string, emulatedVersion?: string): string[] =>
+  servedKinds(text, emulatedVersion).map((kind) => `${apiVersionOf(kind)} ${kind.resource}`);
 
 describe("servedKinds()", () => {
   it("returns only the kinds of stable API versions by default", () => {
@@ -28,6 +28,15 @@ describe("servedKinds()", () => {
     expect(few).not.toContain("apps/v1 deployments");
     expect(servedKindNames("apps/v1=false")).not.toContain("apps/v1 deployments");
   });
+
+it("serves a kind only from the release that introduced it", () => {
+const policies = "admissionregistration.k8s.io/v1 mutatingadmissionpolicies";
+expect(servedKindNames("api/all=true", "1.35")).not.toContain(policies);
+expect(servedKindNames("", "1.36")).toContain(policies);
+const key = policies.replace(" ", "/");
+expect(() => servedKinds(key, "1.35")).toThrow("introduced after the emulated version 1.35");
+expect(servedKinds(`${key}=false`, "1.35")).toEqual(servedKinds("", "1.35"));
+});
 
   it.each([
     ["api/all=false", "invalid key with only api/all=false"],

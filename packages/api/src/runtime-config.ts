@@ -4,6 +4,7 @@
  *
  *     api/all=true   api/beta=true   storage.k8s.io/v1beta1=true   apps/v1/deployments=false
  */
+import { isIntroducedBy, parseEmulatedMinor } from "./emulated-version.js";
 import type { ServedDefinition } from "./resource-catalogue.js";
 import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
 import { ALPHA_AND_BETA_KINDS } from "./kinds/alpha-and-beta-kinds.js";
@@ -25,8 +26,9 @@ const SETS: ReadonlyMap<string, (version: string) => boolean> = new Map([
 /** All kinds that can be served. Only stable versions are served by default. */
 const KNOWN: readonly ServedDefinition[] = [...BUILT_IN_KINDS, ...ALPHA_AND_BETA_KINDS];
 
-/** The kinds to serve with these settings. Throws `RuntimeConfigError`. */
-export function servedKinds(text: string): readonly ServedDefinition[] {
+/** The kinds to serve with these settings. Throws `RuntimeConfigError` or `EmulatedVersionError`. */
+export function servedKinds(text = "", emulatedVersion?: string): readonly ServedDefinition[] {
+  const minor = parseEmulatedMinor(emulatedVersion);
   const settings = parseSettings(text);
   if (settings.size === 1 && settings.get("api/all") === false)
     throw new RuntimeConfigError("invalid key with only api/all=false");
@@ -36,8 +38,14 @@ export function servedKinds(text: string): readonly ServedDefinition[] {
     .filter((group) => !hasGroup(group));
   if (unknown.length > 0)
     throw new RuntimeConfigError(`unknown api groups ${[...new Set(unknown)].join(",")}`);
-  for (const key of single) checkKnownKey(key);
-  return KNOWN.filter((kind) => isServed(kind, settings));
+  for (const key of single) {
+    const isTooNew = !kindsOfKey(key).some((kind) => isIntroducedBy(minor, kind));
+    if (isTooNew && settings.get(key))
+      throw new RuntimeConfigError(
+        `cannot enable ${key} in runtime-config because it was introduced after the emulated version 1.${minor}`,
+      );
+  }
+  return KNOWN.filter((kind) => isIntroducedBy(minor, kind) && isServed(kind, settings));
 }
 
 function isServed(
@@ -69,14 +77,17 @@ function hasGroup(name: string): boolean {
   return KNOWN.some(({ group }) => group === name);
 }
 
-function checkKnownKey(key: string): void {
+/** Throws `RuntimeConfigError` if the key names no kind. */
+function kindsOfKey(key: string): readonly ServedDefinition[] {
   const { group, version, resource } = parseResourceKey(key);
   const own = KNOWN.filter((kind) => kind.group === group && kind.version === version);
   const name = group === "" ? version : `${group}/${version}`;
   if (own.length === 0)
     throw new RuntimeConfigError(`group version ${name} that has not been registered`);
-  if (resource !== undefined && !own.some((kind) => kind.resource === resource))
+  const named = own.filter((kind) => resource === undefined || kind.resource === resource);
+  if (named.length === 0)
     throw new RuntimeConfigError(`resource ${resource} of ${name} that has not been registered`);
+  return named;
 }
 
 /** The spellings of booleans that Go accepts. */

@@ -54,6 +54,8 @@ export interface ClusterSettings {
    * example `api/beta=true`. Default: stable versions only.
    */
   readonly runtimeConfig?: string;
+  /** The Kubernetes release whose APIs are served, such as `1.34`. Default: the newest. */
+  readonly emulatedVersion?: string;
   /**
    * `images` runs pods from their images, and needs Linux, root and runc. `processes` runs each
    * container's command as a process on this machine. Default: `processes`.
@@ -80,6 +82,7 @@ const SETTINGS: OptionNames<ClusterSettings> = {
   refillMembers: true,
   services: true,
   runtimeConfig: true,
+  emulatedVersion: true,
   containers: true,
   hostProcesses: true,
   controllers: true,
@@ -119,6 +122,7 @@ async function permanentLocation(
     portOffset = 0,
     refillMembers,
     runtimeConfig,
+    emulatedVersion,
     services = false,
     containers,
     hostProcesses,
@@ -136,6 +140,7 @@ async function permanentLocation(
     portOffset,
     refillMembers,
     runtimeConfig,
+    emulatedVersion,
     proxyMode: services ? "userspace" : "none",
     containerRuntime,
   } as const;
@@ -154,6 +159,7 @@ async function temporaryLocation(
     simulatedNodes: simulated,
     portOffset,
     runtimeConfig,
+    emulatedVersion,
     services = false,
     containers,
     hostProcesses,
@@ -169,7 +175,14 @@ async function temporaryLocation(
     );
   }
   const simulatedNodes = simulationOf(simulated);
-  checkClusterOptions({ members, nodes, simulatedNodes, portOffset: 0, runtimeConfig });
+  checkClusterOptions({
+    members,
+    nodes,
+    simulatedNodes,
+    portOffset: 0,
+    runtimeConfig,
+    emulatedVersion,
+  });
   const taken: (() => Promise<void>)[] = [];
   // Pod addresses are released last, when no pod uses them any more.
   const leave = async (): Promise<void> => {
@@ -193,6 +206,7 @@ async function temporaryLocation(
     const options = {
       podCidrs,
       runtimeConfig,
+      emulatedVersion,
       network,
       containerRuntime: { kind, hostProcesses },
     } as const;

@@ -8,11 +8,13 @@ import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { root } from "../../lib/prepare.mjs";
+import { findKubeApiServer } from "../../verify/compare/find-kube-apiserver.mjs";
 import { freePorts } from "../shared/clusters.mjs";
 import { programsIn, TestEnvironment } from "./start-sequence.mjs";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const PODS = "/api/v1/namespaces/default/pods";
+const ORIGINAL = findKubeApiServer();
 const work = mkdtempSync(`${tmpdir()}/sagong-envtest-`);
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
@@ -103,6 +105,19 @@ it("--controllers all makes a pod ready, and webhooks work as envtest registers 
     .toContain("called at /hook?");
 });
 
+it.skipIf(!ORIGINAL).each([
+["stable", []],
+["beta", ["--runtime-config=api/beta=true", "--feature-gates=AllBeta=true"]],
+])("--emulated-version=1.34 has the %s APIs of kube-apiserver 1.34", async (_name, flags) => {
+const { suite } = await start(["--real-etcd", "--emulated-version=kube=1.34"], flags);
+const emulated = await discover(suite);
+await suite.stop(1);
+// The address is reserved for documentation. Nothing connects to it.
+const local = ["--advertise-address=192.0.2.1", "--endpoint-reconciler-type=none"];
+await suite.startApiServer(String(ORIGINAL), [...flags, ...local, "--etcd-prefix=/original"]);
+expect(emulated).toEqual(await discover(suite));
+});
+
 it("both programs end when the test is killed", async () => {
   const { etcd, apiServer } = await install([]);
   const script = `"$1" --listen-client-urls=http://127.0.0.1:0 & "$2" --secure-port=0 & wait`;
@@ -122,6 +137,23 @@ it("refuses a cache folder that other users can write", async () => {
   chmodSync(`${work}/shared`, 0o777);
   await expect(install([], `${work}/shared`)).rejects.toThrow("other users can write");
 });
+
+/** The emulated release, and all groups and resources by path. @param {TestEnvironment} suite */
+async function discover(suite) {
+const { emulationMajor, emulationMinor } = (await suite.call("GET", "/version")).body;
+/** @type {Record<string, unknown>} */
+const found = { emulationMajor, emulationMinor };
+const paths = ["/api/v1"];
+for (const group of (await suite.call("GET", "/apis")).body.groups) {
+found[`/apis/${group.name}`] = group;
+for (const { groupVersion } of group.versions) paths.push(`/apis/${groupVersion}`);
+}
+for (const path of paths) {
+for (const { storageVersionHash: _hash, ...one } of (await suite.call("GET", path)).body.resources)
+found[`${path}/${one.name}`] = { ...one, verbs: one.verbs.toSorted() };
+}
+return found;
+}
 
 function pod(securityContext = {}) {
   const containers = [{ name: "main", image: "none", securityContext }];

@@ -185,7 +185,12 @@ export class Registry {
         return this.create(kind, object, SERVER_CONTEXT);
       },
       all: <T extends KubeObject>(resource: Resource<T>) => {
-        const kind = this.catalogue.find(resource);
+        // An emulated release may serve only a beta version. All versions share one cache.
+        const kind =
+          this.catalogue.find(resource) ??
+          this.resources.find(
+            (one) => one.resource === resource.resource && one.group === resource.group,
+          );
         if (!kind || isReview(kind)) return NONE;
         const cached = steady.of(kind);
         const { pending } = dependencies;

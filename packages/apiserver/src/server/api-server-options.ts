@@ -77,6 +77,8 @@ export interface StartApiServerOptions {
   readonly flags?: FlagTexts | undefined;
   /** API versions and resources to serve, in the format of kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
+  /** The Kubernetes release whose APIs are served, such as `1.34`. Default: the newest. */
+  readonly emulatedVersion?: string | undefined;
   /**
    * Ranges for service IPs and node ports, in the format of kube-apiserver's flags. The defaults
    * match kube-apiserver.

@@ -72,6 +72,7 @@ export interface ApiServerListenOptions {
   readonly tls: KeyPair & { readonly ca: string; readonly current?: () => KeyPair };
   readonly tlsMinVersion?: "TLSv1.2" | "TLSv1.3" | undefined;
   readonly version: string;
+  readonly emulatedVersion?: string | undefined;
   /** The flags that /flagz shows. Default: none. */
   readonly flags?: FlagTexts | undefined;
   /** Transport for HTTP/2. Default: `DEFAULT_TRANSPORT`. */
@@ -127,6 +128,7 @@ export class ApiServer {
         component: "apiserver",
         paths: ["/healthz", "/livez", "/metrics", "/readyz", "/version"],
         flags: options.flags,
+        emulatedVersion: options.emulatedVersion,
         clock: dependencies.clock,
       }),
       watchPause: new SharedDelay(dependencies.clock, WATCH_PAUSE_MS),
@@ -357,7 +359,7 @@ export class ApiServer {
     }
     exchange.queuedMs ??= 0;
     if (url.path === "/version" || url.path === "/version/")
-      return sendVersion(exchange, this.#options.version);
+      return sendVersion(exchange, this.#options.version, this.#options.emulatedVersion);
     if (route.past && url.path === "" && user !== ANONYMOUS) {
       return sendResolvedMoment(route.past, { request, response, past: this.#dependencies.past });
     }

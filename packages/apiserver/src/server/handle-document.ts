@@ -2,7 +2,7 @@
  * Handles requests for documents instead of objects. Health and version need no certificate. The
  * other documents are metrics, /statusz, /flagz, debug dumps, discovery and OpenAPI.
  */
-import { methodNotAllowed } from "@sagong/api";
+import { emulationInfo, methodNotAllowed, parseEmulatedMinor } from "@sagong/api";
 import { encodeUtf8, PROMETHEUS_TEXT } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
@@ -37,9 +37,14 @@ export async function handleHealth(
 }
 
 /** Serves the version, which clients request before they have a certificate. */
-export function sendVersion(exchange: DocumentRequest, version: string): Promise<void> {
+export function sendVersion(
+  exchange: DocumentRequest,
+  version: string,
+  emulatedVersion: string | undefined,
+): Promise<void> {
   requireReadMethod(exchange);
-  return sendJson(exchange, JSON.stringify(buildInfo(version)));
+  const emulation = emulationInfo(parseEmulatedMinor(emulatedVersion));
+  return sendJson(exchange, JSON.stringify({ ...buildInfo(version), ...emulation }));
 }
 
 /** Serves metrics, /statusz, /flagz, debug dumps, discovery and OpenAPI. Returns false if the path belongs to none of them. */

@@ -27,7 +27,7 @@ const WITH_VALUE = `admission-control allow-metric-labels allow-metric-labels-ma
   coordinated-leadership-renew-deadline coordinated-leadership-retry-period cors-allowed-origins
   debug-socket-path default-not-ready-toleration-seconds default-unreachable-toleration-seconds
   default-watch-cache-size delete-collection-workers disabled-metrics egress-selector-config-file
-  emulated-version endpoint-reconciler-type etcd-count-metric-poll-period
+  endpoint-reconciler-type etcd-count-metric-poll-period
   etcd-db-metric-poll-interval etcd-healthcheck-timeout etcd-prefix etcd-readycheck-timeout
   etcd-servers-overrides event-ttl external-hostname feature-gates goaway-chance
   http2-max-streams-per-connection kubelet-client-certificate kubelet-client-key
@@ -39,6 +39,9 @@ const WITH_VALUE = `admission-control allow-metric-labels allow-metric-labels-ma
   shutdown-watch-termination-grace-period storage-backend storage-initialization-timeout
   strict-transport-security-directives tls-cipher-suites tls-sni-cert-key tracing-config-file
   vmodule watch-cache-sizes`;
+
+/** Earlier builds started with every `--emulated-version`. These releases still have no effect. */
+const NOT_EMULATED = /^(?:kube=)?v?1\.3[1-3](?:\.0)?$/;
 
 const ANY = /./;
 const NOT_ZERO = /[^0]/;
@@ -70,7 +73,9 @@ export function separateIgnoredFlags(args: readonly string[]): SeparatedFlags {
   const rest = [...args];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const [, name = "", attached] = /^--([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
-    const takesValue = withValue.includes(name);
+    const isNotEmulated =
+      name === "emulated-version" && NOT_EMULATED.test(attached ?? rest[0] ?? "");
+    const takesValue = isNotEmulated || withValue.includes(name);
     const value = attached ?? (takesValue ? rest.shift() : undefined);
     if (takesValue ? value === undefined : !switches.includes(name)) {
       known.push(word);

@@ -31,6 +31,7 @@ import {
 } from "../command-line.js";
 import type { DaemonDependencies } from "../daemon/run-daemon.js";
 import { recordFlags } from "../flag-texts.js";
+import { emulatedVersionOption } from "./emulated-version-option.js";
 import { separateIgnoredFlags } from "./ignored-flags.js";
 import { addClusterFlags, clusterSettings } from "./security-flags.js";
 import { addServingFlags, type ServingFlags, servingOptions } from "./serving-flags.js";
@@ -68,6 +69,7 @@ interface Flags extends StoreTlsFlags, ServingFlags {
   readonly metricsFile?: string;
   readonly shareKeys: boolean;
   readonly runtimeConfig?: string;
+  readonly emulatedVersion?: string;
   readonly history?: number;
   readonly kubeconfig: string;
   readonly experimentalTransport: Transport;
@@ -146,6 +148,7 @@ function optionsOf(flags: Flags, surroundings: DaemonDependencies): StartApiServ
     version: SAGONG_VERSION,
     historyMs: flags.history,
     runtimeConfig: flags.runtimeConfig,
+    emulatedVersion: flags.emulatedVersion,
     ...servingOptions(flags, surroundings),
     serviceRanges: {
       ips: flags.serviceClusterIpRange,
@@ -213,6 +216,7 @@ function addNetworkFlags(program: Program): Program {
       "API versions and resources to enable or disable: api/beta=true,apps/v1=false",
       validatingParser(servedKinds),
     )
+    .addOption(emulatedVersionOption())
     .option(
       "--service-cluster-ip-range <ranges>",
       "address range for services; for dual stack, one range per IP family: 10.96.0.0/16,fd00:96::/112",

@@ -42,6 +42,7 @@ import {
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
+import { emulatedVersionOption } from "../apiserver/emulated-version-option.js";
 import { type RunTiming, restartOnAddressChange } from "../cluster/follow-address.js";
 import { runForegroundCommand, runCluster } from "../cluster/run-cluster.js";
 import {
@@ -301,6 +302,7 @@ function declareFlags(io: Io): Program {
       false,
     )
     .option("--runtime-config <settings>", "API versions to serve in addition to the stable ones")
+    .addOption(emulatedVersionOption())
     .option(
       "--scheduler-config <file>",
       "KubeSchedulerConfiguration with profiles and plugins",

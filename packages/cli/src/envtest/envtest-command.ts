@@ -6,6 +6,7 @@ import { shellQuoted } from "@sagong/base";
 import { backgroundClock } from "@sagong/base/real";
 import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { type Command as Program, Option } from "commander";
+import { emulatedVersionOption } from "../apiserver/emulated-version-option.js";
 import {
   createProgram,
   parseArguments,
@@ -66,6 +67,7 @@ function declareFlags(io: Io): Program {
       "keep the data in the program etcd, for suites that use etcd directly or restart only the API server",
       false,
     )
+    .addOption(emulatedVersionOption())
     .addOption(new Option("--program <name>").choices(["etcd", "kube-apiserver"]).hideHelp())
     .addOption(new Option("--parent <pid>").argParser(parseWholeNumber).hideHelp())
     .addHelpText("after", ABOUT);

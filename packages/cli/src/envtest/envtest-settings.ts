@@ -5,6 +5,8 @@ export interface EnvtestSettings {
   readonly nodes: number;
   /** Whether the program `etcd` holds the data. Otherwise the API server's process holds it. */
   readonly realEtcd: boolean;
+  /** Default for the API server's flag of this name. */
+  readonly emulatedVersion?: string;
 }
 
 export const CONTROLLER_SETS = ["none", "cleanup", "all"] as const;

@@ -23,6 +23,7 @@ export async function runApiServer(
   // Flags that come later replace these defaults of kube-apiserver.
   const defaults = [
     "--enable-bootstrap-token-auth=false",
+    ...(settings.emulatedVersion ? [`--emulated-version=${settings.emulatedVersion}`] : []),
     ...(hasPair
       ? [
           `--tls-cert-file=${join(certDir, "apiserver.crt")}`,

@@ -28,13 +28,14 @@ setInterval(() => process.ppid === Number(parent) || process.exit(), 250);`;
 
 /** Returns the scripts by file name. `program` is the command that starts `sagong`. */
 export function scriptTexts(
-  { controllers, nodes, realEtcd }: EnvtestSettings,
+  { controllers, nodes, realEtcd, emulatedVersion }: EnvtestSettings,
   program: readonly [string, ...string[]],
 ): Readonly<Record<"etcd" | "kube-apiserver", string>> {
   const flags = [
     `--controllers=${controllers}`,
     ...(controllers === "all" ? [`--nodes=${nodes}`] : []),
     ...(realEtcd ? ["--real-etcd"] : []),
+    ...(emulatedVersion ? [`--emulated-version=${emulatedVersion}`] : []),
   ].join(" ");
   const words = program.map(shellQuoted);
   const start = (name: string): string =>

@@ -3,7 +3,7 @@
  * The default format is plain text. Programs can request a `Statusz` or `Flagz` of `config.k8s.io`
  * with `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
  */
-import { type AcceptedType, parseAcceptHeader, ApiError } from "@sagong/api";
+import { type AcceptedType, parseAcceptHeader, ApiError, parseEmulatedMinor } from "@sagong/api";
 import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
@@ -19,6 +19,7 @@ export interface ZPagesOptions {
   readonly paths: readonly string[];
   /** Flags to show on /flagz. Default: no flags. */
   readonly flags?: FlagTexts | undefined;
+  readonly emulatedVersion?: string | undefined;
   readonly clock: Pick<Clock, "wallMs">;
 }
 
@@ -64,14 +65,13 @@ export class ZPages {
   }
 
   #status(): Status {
-    const { paths, clock } = this.#options;
-    const [major = "", minor = ""] = KUBERNETES_VERSION.split(".");
+    const { paths, clock, emulatedVersion } = this.#options;
     return {
       startTime: `${new Date(this.#startMs).toISOString().slice(0, -5)}Z`,
       uptimeSeconds: Math.max(0, Math.floor((clock.wallMs() - this.#startMs) / 1_000)),
       goVersion: buildInfo().goVersion,
       binaryVersion: KUBERNETES_VERSION,
-      emulationVersion: `${major}.${minor}`,
+      emulationVersion: `1.${parseEmulatedMinor(emulatedVersion)}`,
       paths: ["/flagz", ...paths].toSorted(),
     };
   }

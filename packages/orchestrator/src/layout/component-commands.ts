@@ -113,6 +113,9 @@ export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[]
       ...(layout.machine === undefined ? [] : ["--share-keys"]),
       ...(layout.metricsFile === undefined ? [] : [`--metrics-file=${layout.metricsFile}`]),
       ...(layout.runtimeConfig === undefined ? [] : [`--runtime-config=${layout.runtimeConfig}`]),
+      ...(layout.emulatedVersion === undefined
+        ? []
+        : [`--emulated-version=${layout.emulatedVersion}`]),
       ...(layout.historyMs === undefined ? [] : [`--history=${layout.historyMs}ms`]),
       `--experimental-transport=${layout.transport}`,
       ...layout.apiServerArgs,

@@ -116,6 +116,7 @@ export interface ClusterLayout {
   readonly masqueradesAll?: boolean | undefined;
   readonly transport: Transport;
   readonly runtimeConfig: string | undefined;
+  readonly emulatedVersion?: string | undefined;
   readonly apiServerArgs: readonly string[];
   /** Additional names and addresses in the API server's certificate. */
   readonly certSans: readonly string[];
@@ -134,7 +135,7 @@ export interface ClusterLayout {
 export const HOST = "127.0.0.1";
 
 export function clusterLayout(options: ClusterOptions): ClusterLayout {
-  const { dataDir, portOffset, runtimeConfig, schedulerConfig } = options;
+  const { dataDir, portOffset, runtimeConfig, emulatedVersion, schedulerConfig } = options;
   const members = Array.from({ length: options.members }, (_, i): MemberLayout => {
     const { clientPort, peerPort } = memberPorts(i, portOffset);
     return {
@@ -159,6 +160,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     hasRun: options.hasRun === true,
     transport: options.transport ?? DEFAULT_TRANSPORT,
     runtimeConfig,
+    emulatedVersion,
     apiServerArgs: options.apiServerArgs ?? [],
     certSans: [],
     schedulerConfig,
@@ -201,7 +203,7 @@ export function nodeFolder(dataDir: string, nodeName: string): string | undefine
 
 export interface TemporaryOptions extends Pick<
   ClusterOptions,
-  "runtimeConfig" | "network" | "containerRuntime"
+  "runtimeConfig" | "emulatedVersion" | "network" | "containerRuntime"
 > {
   /** One range for each node. */
   readonly podCidrs: readonly string[];
@@ -213,7 +215,13 @@ export interface TemporaryOptions extends Pick<
  */
 export function temporaryLayout(
   dataDir: string,
-  { podCidrs, runtimeConfig, network, containerRuntime = { kind: "process" } }: TemporaryOptions,
+  {
+    podCidrs,
+    runtimeConfig,
+    emulatedVersion,
+    network,
+    containerRuntime = { kind: "process" },
+  }: TemporaryOptions,
 ): ClusterLayout {
   const nodes = podCidrs.length;
   const settled = clusterLayout({
@@ -222,6 +230,7 @@ export function temporaryLayout(
     nodes,
     portOffset: 0,
     runtimeConfig,
+    emulatedVersion,
     network,
     proxyMode: network ? "userspace" : "none",
     containerRuntime,

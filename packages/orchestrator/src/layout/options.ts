@@ -1,5 +1,5 @@
 /** The options of `sagong start`, and their validation. */
-import { RuntimeConfigError, servedKinds } from "@sagong/api";
+import { EmulatedVersionError, RuntimeConfigError, servedKinds } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import type { RequestedRuntime } from "@sagong/node/runtime";
@@ -44,6 +44,8 @@ export interface ClusterOptions {
   readonly masqueradesAll?: boolean | undefined;
   /** API versions and resources to serve: kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
+  /** The Kubernetes release whose APIs are served, such as `1.34`. Default: the newest. */
+  readonly emulatedVersion?: string | undefined;
   /** Additional flags of `sagong apiserver`, if the server runs in its own process. */
   readonly apiServerArgs?: readonly string[] | undefined;
   /** Absolute path of a KubeSchedulerConfiguration file. */
@@ -70,7 +72,13 @@ export const PORT_OFFSET_MAX = 50_000;
 export function checkClusterOptions(
   options: Pick<
     ClusterOptions,
-    "members" | "nodes" | "simulatedNodes" | "portOffset" | "runtimeConfig" | "schedulerConfig"
+    | "members"
+    | "nodes"
+    | "simulatedNodes"
+    | "portOffset"
+    | "runtimeConfig"
+    | "emulatedVersion"
+    | "schedulerConfig"
   >,
 ): void {
   if (!MEMBER_COUNTS.includes(options.members)) {
@@ -78,12 +86,19 @@ export function checkClusterOptions(
   }
   checkIntegerFlag("--nodes", options.nodes, NODES_MAX);
   checkIntegerFlag("--port-offset", options.portOffset, PORT_OFFSET_MAX);
-  const { runtimeConfig, schedulerConfig, simulatedNodes = { count: 0 } } = options;
+  const {
+    runtimeConfig,
+    emulatedVersion,
+    schedulerConfig,
+    simulatedNodes = { count: 0 },
+  } = options;
   const refusal = simulatedNodesError(simulatedNodes);
   if (refusal !== undefined) throw new ClusterError(refusal);
   try {
-    if (runtimeConfig !== undefined) servedKinds(runtimeConfig);
+    servedKinds(runtimeConfig, emulatedVersion);
   } catch (error) {
+    if (error instanceof EmulatedVersionError)
+      throw new ClusterError(`--emulated-version ${emulatedVersion}: ${error.message}`);
     if (!(error instanceof RuntimeConfigError)) throw error;
     throw new ClusterError(`--runtime-config ${runtimeConfig}: ${error.message}`);
   }

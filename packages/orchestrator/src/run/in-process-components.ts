@@ -99,6 +99,7 @@ export async function runApiServer(
       flags: componentFlags(layout, "apiserver"),
       transport: layout.transport,
       runtimeConfig: layout.runtimeConfig,
+      emulatedVersion: layout.emulatedVersion,
       historyMs: layout.historyMs,
       serviceRanges: { ips: layout.serviceIps },
     },

@@ -51,6 +51,7 @@ export async function openListeners(
       tls: { ...serving(), ca: trustedCa, current: serving },
       tlsMinVersion: options.tlsMinVersion,
       version: options.version,
+      emulatedVersion: options.emulatedVersion,
       flags: options.flags,
       transport: options.transport,
       limits: options.limits,

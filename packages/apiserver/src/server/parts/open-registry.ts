@@ -89,10 +89,10 @@ async function openAccessControl(
 }
 
 function catalogueOf(
-  { runtimeConfig = "", plain }: StartApiServerOptions,
+  { runtimeConfig, emulatedVersion, plain }: StartApiServerOptions,
   { ranges }: RegistryDependencies,
 ): ResourceCatalogue {
-  const kinds = servedKinds(runtimeConfig).filter(
+  const kinds = servedKinds(runtimeConfig, emulatedVersion).filter(
     ({ group }) => !plain || !ADDED_GROUPS.has(group),
   );
   const catalogue = new ResourceCatalogue(kinds);
