@@ -1,6 +1,7 @@
 /**
  * A control plane with a machine of a released version and one of this version, while clients
- * write. Then the first machine is upgraded, and the second one goes back to the released version.
+ * write. Then components change their version, so that each version runs on the API servers of
+ * the other one.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +9,8 @@ import { join } from "node:path";
 import { connectCluster } from "@sagong/orchestrator/client";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
-import { ControlPlaneMachine } from "./support/plane-machine.js";
+import { API_CLIENTS, ControlPlaneMachine } from "./support/plane-machine.js";
+import { promotedObjects } from "./support/promoted-objects.js";
 import { UPGRADED_RELEASES } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { spreadDeployment } from "./support/spread-deployment.js";
@@ -43,7 +45,11 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
         machines = await ControlPlaneMachine.create(2, { storeUrl, dir });
         const [a, b] = machines as readonly [ControlPlaneMachine, ControlPlaneMachine]; // Two were created.
         await a.start(release, [b]);
+        await createPromotedObjects(a);
         await b.start(CURRENT, [a]);
+        await createPromotedObjects(b);
+        await checkPromotedObjects(a, b);
+        await checkPromotedObjects(b, a);
         const client = connectCluster({ kubeconfig: a.kubeconfig });
         await client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]);
         const before = await waitForRunningPods(a, REPLICAS);
@@ -51,15 +57,27 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
         const load = new ObjectLoad(machines.map(({ kubeconfig }) => kubeconfig));
         onTestFinished(async () => void (await load.stop()));
         let replicas = REPLICAS;
-        for (const [machine, program] of [
-          [a, CURRENT],
-          [b, release],
+        for (const [machine, program, parts] of [
+          [a, CURRENT, ["apiserver"]], // Old controllers lead, and both servers are new.
+          [a, CURRENT, API_CLIENTS],
+          [b, release, ["apiserver"]],
+          [a, release, ["apiserver"]], // New controllers lose the kinds that they watch.
+          [b, release, API_CLIENTS], // New controllers start on old servers.
         ] as const) {
-          await machine.upgradeTo(program);
+          await machine.upgradeTo(program, parts);
           // All components have to work together for another pod.
           replicas += 1;
           await kubectl(a, "scale", "deployment/web", `--replicas=${replicas}`);
           await waitForRunningPods(a, replicas);
+          // The garbage collector starts later, and watches every kind.
+          await client.apply([{ apiVersion: "v1", kind: "Secret", metadata: { name: "gone" } }]);
+          await kubectl(
+            a,
+            "delete",
+            "secret/gone",
+            "--cascade=foreground",
+            `--timeout=${LIMIT_MS}ms`,
+          );
         }
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
@@ -76,6 +94,25 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
     );
   },
 );
+
+async function createPromotedObjects({ name, ca, ownAccess }: ControlPlaneMachine): Promise<void> {
+  const client = connectCluster({ kubeconfig: ownAccess });
+  await client.apply(promotedObjects(name, ca)).finally(() => client.close());
+}
+
+/** Reads and updates the writer's objects, in the versions that the reader's server prefers. */
+async function checkPromotedObjects(
+  writer: ControlPlaneMachine,
+  reader: ControlPlaneMachine,
+): Promise<void> {
+  const objects = promotedObjects(writer.name, writer.ca);
+  const names = objects.map(({ kind }) => `${kind}/${writer.name}`);
+  const server = { kubeconfig: reader.ownAccess };
+  await kubectl(server, "label", ...names, "seen=yes");
+  expect(JSON.parse(await kubectl(server, "get", ...names, "-o", "json"))).toMatchObject({
+    items: objects.map(({ kind, spec }) => ({ kind, spec })),
+  });
+}
 
 /**
  * Waits until `count` pods are ready. Returns their names with the start times of their containers.
@@ -94,7 +131,7 @@ function waitForRunningPods(
 }
 
 async function kubectl(
-  { kubeconfig }: ControlPlaneMachine,
+  { kubeconfig }: Pick<ControlPlaneMachine, "kubeconfig">,
   ...words: readonly string[]
 ): Promise<string> {
   const program = findTool("kubectl") ?? "";

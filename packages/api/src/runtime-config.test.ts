@@ -29,14 +29,14 @@ describe("servedKinds()", () => {
     expect(servedKindNames("apps/v1=false")).not.toContain("apps/v1 deployments");
   });
 
-it("serves a kind only from the release that introduced it", () => {
-const policies = "admissionregistration.k8s.io/v1 mutatingadmissionpolicies";
-expect(servedKindNames("api/all=true", "1.35")).not.toContain(policies);
-expect(servedKindNames("", "1.36")).toContain(policies);
-const key = policies.replace(" ", "/");
-expect(() => servedKinds(key, "1.35")).toThrow("introduced after the emulated version 1.35");
-expect(servedKinds(`${key}=false`, "1.35")).toEqual(servedKinds("", "1.35"));
-});
+  it("serves a kind only from the release that introduced it", () => {
+    const policies = "admissionregistration.k8s.io/v1 mutatingadmissionpolicies";
+    expect(servedKindNames("api/all=true", "1.35")).not.toContain(policies);
+    expect(servedKindNames("", "1.36")).toContain(policies);
+    const key = policies.replace(" ", "/");
+    expect(() => servedKinds(key, "1.35")).toThrow("introduced after the emulated version 1.35");
+    expect(servedKinds(`${key}=false`, "1.35")).toEqual(servedKinds("", "1.35"));
+  });
 
   it.each([
     ["api/all=false", "invalid key with only api/all=false"],

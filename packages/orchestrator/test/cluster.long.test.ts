@@ -60,15 +60,19 @@ it("a cluster with services enabled serves their cluster IPs", async () => {
 });
 
 it("runs pods with emulatedVersion, and serves no newer kinds", async () => {
-const cluster = await startCluster({ emulatedVersion: "1.34" });
-try {
-await cluster.apply(WEB);
-await cluster.ready("deployment/web", PATIENT);
-const policy = { apiVersion: "admissionregistration.k8s.io/v1", kind: "MutatingAdmissionPolicy", metadata: { name: "newer" } };
-await expect(cluster.apply(policy)).rejects.toThrow("no matches for kind");
-} finally {
-await cluster.stop();
-}
+  const cluster = await startCluster({ emulatedVersion: "1.34" });
+  try {
+    await cluster.apply(WEB);
+    await cluster.ready("deployment/web", PATIENT);
+    const policy = {
+      apiVersion: "admissionregistration.k8s.io/v1",
+      kind: "MutatingAdmissionPolicy",
+      metadata: { name: "newer" },
+    };
+    await expect(cluster.apply(policy)).rejects.toThrow("no matches for kind");
+  } finally {
+    await cluster.stop();
+  }
 });
 
 /**
@@ -332,7 +336,9 @@ describe("a persistent cluster", () => {
     await expect(startKept({ ...settings, portOffset: -1 })).rejects.toThrow(
       "portOffset -1: expected a whole number",
     );
-await expect(startCluster({ emulatedVersion: "1.33" })).rejects.toThrow("emulatedVersion 1.33: expected 1.34 to");
+    await expect(startCluster({ emulatedVersion: "1.33" })).rejects.toThrow(
+      "emulatedVersion 1.33: expected 1.34 to",
+    );
     await expect(startCluster({ members: 3 })).rejects.toThrow(
       "members 3: expected 1 without dataDir",
     );

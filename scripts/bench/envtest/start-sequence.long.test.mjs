@@ -106,16 +106,16 @@ it("--controllers all makes a pod ready, and webhooks work as envtest registers 
 });
 
 it.skipIf(!ORIGINAL).each([
-["stable", []],
-["beta", ["--runtime-config=api/beta=true", "--feature-gates=AllBeta=true"]],
+  ["stable", []],
+  ["beta", ["--runtime-config=api/beta=true", "--feature-gates=AllBeta=true"]],
 ])("--emulated-version=1.34 has the %s APIs of kube-apiserver 1.34", async (_name, flags) => {
-const { suite } = await start(["--real-etcd", "--emulated-version=kube=1.34"], flags);
-const emulated = await discover(suite);
-await suite.stop(1);
-// The address is reserved for documentation. Nothing connects to it.
-const local = ["--advertise-address=192.0.2.1", "--endpoint-reconciler-type=none"];
-await suite.startApiServer(String(ORIGINAL), [...flags, ...local, "--etcd-prefix=/original"]);
-expect(emulated).toEqual(await discover(suite));
+  const { suite } = await start(["--real-etcd", "--emulated-version=kube=1.34"], flags);
+  const emulated = await discover(suite);
+  await suite.stop(1);
+  // The address is reserved for documentation. Nothing connects to it.
+  const local = ["--advertise-address=192.0.2.1", "--endpoint-reconciler-type=none"];
+  await suite.startApiServer(String(ORIGINAL), [...flags, ...local, "--etcd-prefix=/original"]);
+  expect(emulated).toEqual(await discover(suite));
 });
 
 it("both programs end when the test is killed", async () => {
@@ -140,19 +140,20 @@ it("refuses a cache folder that other users can write", async () => {
 
 /** The emulated release, and all groups and resources by path. @param {TestEnvironment} suite */
 async function discover(suite) {
-const { emulationMajor, emulationMinor } = (await suite.call("GET", "/version")).body;
-/** @type {Record<string, unknown>} */
-const found = { emulationMajor, emulationMinor };
-const paths = ["/api/v1"];
-for (const group of (await suite.call("GET", "/apis")).body.groups) {
-found[`/apis/${group.name}`] = group;
-for (const { groupVersion } of group.versions) paths.push(`/apis/${groupVersion}`);
-}
-for (const path of paths) {
-for (const { storageVersionHash: _hash, ...one } of (await suite.call("GET", path)).body.resources)
-found[`${path}/${one.name}`] = { ...one, verbs: one.verbs.toSorted() };
-}
-return found;
+  const { emulationMajor, emulationMinor } = (await suite.call("GET", "/version")).body;
+  /** @type {Record<string, unknown>} */
+  const found = { emulationMajor, emulationMinor };
+  const paths = ["/api/v1"];
+  for (const group of (await suite.call("GET", "/apis")).body.groups) {
+    found[`/apis/${group.name}`] = group;
+    for (const { groupVersion } of group.versions) paths.push(`/apis/${groupVersion}`);
+  }
+  for (const path of paths) {
+    for (const { storageVersionHash: _hash, ...one } of (await suite.call("GET", path)).body
+      .resources)
+      found[`${path}/${one.name}`] = { ...one, verbs: one.verbs.toSorted() };
+  }
+  return found;
 }
 
 function pod(securityContext = {}) {

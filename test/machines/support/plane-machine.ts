@@ -12,6 +12,8 @@ import { freePorts } from "@sagong/base/testing";
 import { ApiBalancer, isServerReady, SERVER_NAME } from "@sagong/network/balancer";
 import { retryUntil } from "../../support/until.js";
 
+export const API_CLIENTS: readonly string[] = ["controller-manager", "scheduler", "node"];
+
 const LIMIT_MS = 100_000;
 const LOOPBACK = "127.0.0.1";
 
@@ -47,7 +49,8 @@ export class ControlPlaneMachine {
         `--secure-port=${port}`,
         `--object-port=${objectPort}`,
         `--cert-dir=${dir}/pki`,
-        `--kubeconfig=${this.#ownAccess}`,
+        "--runtime-config=api/all=true",
+        `--kubeconfig=${this.ownAccess}`,
       ],
       "controller-manager": [kubeconfig, `--identity=${name}`],
       scheduler: [kubeconfig, `--identity=${name}`],
@@ -89,28 +92,28 @@ export class ControlPlaneMachine {
   async start(program: string, others: readonly ControlPlaneMachine[]): Promise<void> {
     this.#spawn("apiserver", program);
     const text = await retryUntil(`${this.name} has a kubeconfig`, LIMIT_MS, async () =>
-      readFileSync(this.#ownAccess, "utf8"),
+      readFileSync(this.ownAccess, "utf8"),
     );
     this.#balancer = await ApiBalancer.listen(
       {
         host: LOOPBACK,
         port: 0,
         servers: [this.url, ...others.map(({ url }) => url)],
-        ca: () => this.#ca,
+        ca: () => this.ca,
       },
       { clock: realClock(), logger: silentLogger },
     );
     writeFileSync(this.kubeconfig, text.replace(this.url, this.#balancer.url));
     await this.#waitUntilReady();
-    for (const part of ["controller-manager", "scheduler", "node"]) this.#spawn(part, program);
+    for (const part of API_CLIENTS) this.#spawn(part, program);
   }
 
   /**
-   * Restarts the components one by one with the given program, as `sagong upgrade` does. The node
+   * Restarts these components one by one with the given program, as `sagong upgrade` does. The node
    * agent is killed, so that its pods keep running.
    */
-  async upgradeTo(program: string): Promise<void> {
-    for (const part of Object.keys(this.#flags)) {
+  async upgradeTo(program: string, parts: readonly string[]): Promise<void> {
+    for (const part of parts) {
       await this.#end(part, part === "node" ? "SIGKILL" : "SIGTERM");
       this.#spawn(part, program);
       if (part === "apiserver") await this.#waitUntilReady();
@@ -138,11 +141,12 @@ export class ControlPlaneMachine {
       .join("");
   }
 
-  get #ca(): string {
+  get ca(): string {
     return readFileSync(join(this.#dir, "pki/ca.crt"), "utf8");
   }
 
-  get #ownAccess(): string {
+  /** Kubeconfig for this machine's API server alone. */
+  get ownAccess(): string {
     return join(this.#dir, `${this.name}-own.kubeconfig`);
   }
 
@@ -170,7 +174,7 @@ export class ControlPlaneMachine {
 
   async #waitUntilReady(): Promise<void> {
     const { signal } = new AbortController();
-    const around = { ca: this.#ca, servername: SERVER_NAME, clock: realClock(), signal };
+    const around = { ca: this.ca, servername: SERVER_NAME, clock: realClock(), signal };
     await retryUntil(`the API server of ${this.name} answers`, LIMIT_MS, async () => {
       if (!(await isServerReady(this.url, around))) throw new Error(this.output);
     });

@@ -15,7 +15,9 @@ it("leaves a flag without its value to the parser", () => {
 });
 
 it("still accepts an emulated version that is too old to have an effect", () => {
-expect(separateIgnoredFlags(["--emulated-version", "1.33", "--emulated-version=1.34"])).toMatchObject({known: ["--emulated-version=1.34"], ignored: ["--emulated-version=1.33"]});
+  expect(
+    separateIgnoredFlags(["--emulated-version", "1.33", "--emulated-version=1.34"]),
+  ).toMatchObject({ known: ["--emulated-version=1.34"], ignored: ["--emulated-version=1.33"] });
 });
 
 it("marks only the values that ask for a protection", () => {

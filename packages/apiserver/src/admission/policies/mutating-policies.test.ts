@@ -118,17 +118,19 @@ describe("a MutatingAdmissionPolicy", () => {
     expect((await client.get(MUTATING_ADMISSION_POLICY, { name: "q" })).spec).toEqual(spec);
   });
 
-it("applies if only its beta version is served", async () => {
-const create = await openCluster({
-patchType: "ApplyConfiguration", applyConfiguration: { expression: 'Object{data: {"b": "2"}}' }});
-const { catalogue } = opened!.registry; // `openCluster()` has opened it.
-for (const kind of servedKinds("api/beta=true", "1.34")) {
-if (!kind.resource.startsWith("mutatingadmission")) continue;
-catalogue.add(kind);
-catalogue.remove({ ...kind, version: "v1" });
-}
-expect((await create("one")).data).toEqual({ a: "1", b: "2" });
-});
+  it("applies if only its beta version is served", async () => {
+    const create = await openCluster({
+      patchType: "ApplyConfiguration",
+      applyConfiguration: { expression: 'Object{data: {"b": "2"}}' },
+    });
+    const { catalogue } = opened!.registry; // `openCluster()` has opened it.
+    for (const kind of servedKinds("api/beta=true", "1.34")) {
+      if (!kind.resource.startsWith("mutatingadmission")) continue;
+      catalogue.add(kind);
+      catalogue.remove({ ...kind, version: "v1" });
+    }
+    expect((await create("one")).data).toEqual({ a: "1", b: "2" });
+  });
 
   it("rejects a binding that names no policy or does not match object writes", async () => {
     await openCluster({ patchType: "JSONPatch", jsonPatch: { expression: "[]" } });
