@@ -39,20 +39,24 @@ const CLASS_NAME = "sagong";
 const RETRY_MS = 1_000;
 
 /**
- * Whether the API server serves the Gateway API kinds. Servers other than Sagong serve them only if
- * the definitions were installed.
+ * Returns the served version of ReferenceGrants: v1beta1 with definitions before 1.5. Undefined if a
+ * Gateway API kind is missing. Servers other than Sagong have them only with installed definitions.
  */
-export async function servesGateways(
+export async function discoverGatewayApi(
   { client, clock }: ControllerContext,
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<{ readonly grantVersion: string } | undefined> {
   for (;;) {
     signal.throwIfAborted();
     try {
       const served = await client.resources();
-      return [GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, REFERENCE_GRANTS].every((one) =>
+      const hasKinds = [GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES].every((one) =>
         isServed(served, one),
       );
+      const grantVersion = ["v1", "v1beta1"].find((version) =>
+        isServed(served, { ...REFERENCE_GRANTS, version }),
+      );
+      return hasKinds && grantVersion ? { grantVersion } : undefined;
     } catch {
       await delay(clock, RETRY_MS, signal); // The informers already report that the server is not reachable.
     }
@@ -79,7 +83,9 @@ export class GatewayInformers {
     context: ControllerContext,
     {
       addresses,
+      grantVersion,
     }: {
+      readonly grantVersion: string;
       /**
        * The addresses to report in gateway statuses. Undefined if another process writes the
        * status.
@@ -92,7 +98,7 @@ export class GatewayInformers {
     this.#classes = context.informer(GATEWAY_CLASSES);
     this.#gateways = context.informer(GATEWAYS);
     this.#routes = context.informer(HTTP_ROUTES);
-    this.#grants = context.informer(REFERENCE_GRANTS);
+    this.#grants = context.informer({ ...REFERENCE_GRANTS, version: grantVersion });
     this.#namespaces = context.informer(NAMESPACES);
     this.#services = context.informer(SERVICES);
     this.#secrets = context.informer(SECRETS, TLS_SECRETS);

@@ -11,7 +11,7 @@ import {
   PublishedService,
 } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
-import { GatewayInformers, servesGateways, TLS_SECRETS } from "./gateway-informers.js";
+import { discoverGatewayApi, GatewayInformers, TLS_SECRETS } from "./gateway-informers.js";
 import { AcmeChallenges } from "./http/acme-challenges.js";
 import { Certificates } from "./http/certificates.js";
 import { ConnectionPool } from "./http/connection-pool.js";
@@ -111,9 +111,10 @@ export function openIngress(
     service,
     annotations: routes.annotations,
     synced: async (signal) => {
-      if (await servesGateways(context, signal)) {
+      const api = await discoverGatewayApi(context, signal);
+      if (api) {
         const addresses = writesStatus ? () => publicAddresses(service) : undefined;
-        gateways = new GatewayInformers(context, { addresses });
+        gateways = new GatewayInformers(context, { ...api, addresses });
       }
       await context.waitForSync(signal);
       await gateways?.prepare();

@@ -166,8 +166,9 @@ describe("planGateways()", () => {
         to: [{ group: "", kind: "Service" }],
       },
     };
+    const empty = { metadata: grant.metadata } as typeof grant;
     expect(faultReasonsOf({ routes: [route({ rules })] })).toEqual([undefined, "RefNotPermitted"]);
-    expect(faultReasonsOf({ routes: [route({ rules })], grants: [grant] })).toEqual([
+    expect(faultReasonsOf({ routes: [route({ rules })], grants: [empty, grant] })).toEqual([
       undefined,
       undefined,
     ]);

@@ -99,9 +99,10 @@ export function isReferenceGranted(
 ): boolean {
   if (from.namespace === to.namespace) return true;
   return grants.some(
-    ({ metadata, spec }) =>
-      metadata.namespace === to.namespace &&
-      spec.from.some(
+    // The real definition does not require `spec`.
+    ({ metadata, spec }: Partial<ReferenceGrant>) =>
+      metadata?.namespace === to.namespace &&
+      spec?.from.some(
         (one) =>
           one.group === GATEWAYS.group &&
           one.kind === from.kind &&
