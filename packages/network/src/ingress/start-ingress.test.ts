@@ -1,12 +1,17 @@
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import { createServer } from "node:http";
-import { GATEWAYS, HTTP_ROUTES, INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api";
+import { connect } from "node:tls";
+import { GATEWAYS, HTTP_ROUTES, INGRESS_CLASSES, INGRESSES, SECRETS, SERVICES } from "@sagong/api";
 import type { Condition } from "@sagong/api/gen/meta-v1";
+import { realClock } from "@sagong/base/real";
 import {
   type IngressCluster,
   openIngressCluster,
   ingressSpecFor,
 } from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { selfSignedPair } from "./http/certificates.js";
 
 let cluster: IngressCluster;
 beforeEach(async () => {
@@ -42,6 +47,34 @@ describe("startIngress()", () => {
       },
     });
     expect((await cluster.get("http://other.localhost/")).status).toBe(404);
+  });
+
+  it("shows a listener's certificate for every name that the listener takes", async () => {
+    const addGateway = async (name: string, hostname?: string) => {
+      const metadata = { namespace: "default", name };
+      const { cert, key } = selfSignedPair({ clock: realClock() });
+      const stringData = { "tls.crt": cert, "tls.key": key };
+      await cluster.client.create(SECRETS, { metadata, type: "kubernetes.io/tls", stringData });
+      const tls = { certificateRefs: [{ name }] };
+      const listeners = [{ name, hostname, port: 443, protocol: "HTTPS", tls }];
+      await cluster.client.create(GATEWAYS, {
+        metadata,
+        spec: { gatewayClassName: "sagong", listeners },
+      });
+      return new X509Certificate(cert).fingerprint;
+    };
+    const fetchFingerprint = async (servername: string) => {
+      const port = cluster.ingress.ports.https;
+      const socket = connect({ host: "127.0.0.1", port, servername, rejectUnauthorized: false });
+      await once(socket, "secureConnect");
+      const { fingerprint } = socket.getPeerCertificate();
+      socket.destroy();
+      return fingerprint;
+    };
+    const any = await addGateway("any");
+    const wildcard = await addGateway("wildcard", "*.shop.test");
+    await expect.poll(() => fetchFingerprint("a.b.shop.test")).toBe(wildcard);
+    expect(await fetchFingerprint("other.test")).toBe(any);
   });
 
   it("creates a default class and a service, and publishes the ingress address", async () => {

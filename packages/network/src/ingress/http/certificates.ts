@@ -51,7 +51,10 @@ export class Certificates {
         if (shown && (host !== "" || shown.certificate.checkHost(name))) return shown.context;
       }
     }
-    return undefined;
+    const [fallback] = this.#uses
+      .filter(({ fallbackSuffix }) => fallbackSuffix !== undefined && name.endsWith(fallbackSuffix))
+      .toSorted(({ fallbackSuffix: a = "" }, { fallbackSuffix: b = "" }) => b.length - a.length);
+    return fallback && this.#read(fallback.secret)?.context;
   }
 
   #read(secret: string): UsableCertificate | undefined {

@@ -9,6 +9,8 @@ export interface CertificateBinding {
   readonly hosts: readonly string[];
   /** Key of the secret: `namespace/name`. */
   readonly secret: string;
+  /** Names with this ending get the certificate if no other binding matches. Default: none. */
+  readonly fallbackSuffix?: string | undefined;
 }
 
 export function certificatesOf({ metadata, spec }: Ingress): readonly CertificateBinding[] {

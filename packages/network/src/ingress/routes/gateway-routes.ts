@@ -336,7 +336,10 @@ function certificatesOf(
       const message = `the secret ${secret} has no usable certificate and key: ${error}`;
       return { reason: "InvalidCertificateRef", message };
     }
-    uses.push({ hosts: [hostname.toLowerCase()], secret });
+    const host = hostname.toLowerCase();
+    // A listener without a host takes every name, and its wildcard takes any number of labels.
+    const fallbackSuffix = host === "" || host.startsWith("*") ? host.slice(1) : undefined;
+    uses.push({ hosts: [host], secret, fallbackSuffix });
   }
   if (uses.length > 0) return uses;
   return { reason: "InvalidCertificateRef", message: "HTTPS needs a certificate" };
