@@ -32,22 +32,35 @@ const before = JSON.parse(readFileSync(SCHEMA, "utf8"));
 const schema = mergeSchema(before, goTypes, release);
 
 // The formatter puts a field on one line only if its first key follows the brace.
-writeFileSync(SCHEMA, JSON.stringify(schema, null, 2).replaceAll(/\{\s+("type": [^{]|"\*")/g, "{$1"));
+writeFileSync(
+  SCHEMA,
+  JSON.stringify(schema, null, 2).replaceAll(/\{\s+("type": [^{]|"\*")/g, "{$1"),
+);
 execFileSync(`${ROOT}node_modules/.bin/oxfmt`, [SCHEMA]);
 for (const [path, text] of kubernetesTypes()) writeFileSync(`${ROOT}${path}`, text);
 
-for (const { group, version, kind, subresource } of schema.resources.slice(before.resources.length)) {
+for (const { group, version, kind, subresource } of schema.resources.slice(
+  before.resources.length,
+)) {
   if (!subresource) console.log(`new kind: ${group}/${version} ${kind}`);
 }
 for (const field of findFieldsWithoutRule()) console.log(`no rule: ${field}`);
 
-/** A field counts as having a rule if one file of rules names both the field and its type. */
+/**
+ * Finds new fields of stable versions. A field has a rule if one file of rules, or one row of
+ * `disabled-fields.ts`, names both the field and its type.
+ */
 function findFieldsWithoutRule() {
   const source = `${ROOT}packages/api/src/`;
   const files = listFiles(source)
     .filter((path) => /^(?:kinds|types)\/[^.]+\.ts$/.test(path))
-    .map((path) => new Set(readFileSync(`${source}${path}`, "utf8").split(/\W+/)));
+    .flatMap((path) => {
+      const text = readFileSync(`${source}${path}`, "utf8");
+      return path.endsWith("disabled-fields.ts") ? text.split("]") : text;
+    })
+    .map((text) => new Set(text.split(/\W+/)));
   return Object.entries(schema.types).flatMap(([type, { fields = {} }]) => {
+    if (!/\.v\d+\.\w+$/.test(type)) return [];
     const rules = files.filter((words) => words.has(type.slice(type.lastIndexOf(".") + 1)));
     return Object.entries(fields)
       .filter(([name, { since }]) => since === release && !rules.some((words) => words.has(name)))
