@@ -35,6 +35,7 @@ import type { PodDisruptionBudget } from "./gen/policy-v1.js";
 import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from "./gen/rbac-v1.js";
 import type {
   DeviceClass,
+  DeviceTaintRule,
   ResourceClaim,
   ResourceClaimTemplate,
   ResourceSlice,
@@ -255,6 +256,10 @@ export const RESOURCE_CLAIM_TEMPLATES: Resource<ResourceClaimTemplate> = namespa
 );
 export const DEVICE_CLASSES: Resource<DeviceClass> = {
   ...namespacedResource("resource.k8s.io", "deviceclasses", "DeviceClass"),
+  namespaced: false,
+};
+export const DEVICE_TAINT_RULES: Resource<DeviceTaintRule> = {
+  ...namespacedResource("resource.k8s.io", "devicetaintrules", "DeviceTaintRule"),
   namespaced: false,
 };
 export const RESOURCE_SLICES: Resource<ResourceSlice> = {

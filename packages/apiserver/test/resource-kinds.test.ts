@@ -1,3 +1,4 @@
+import { expect } from "vitest";
 import { testKinds } from "./kind-cases.js";
 
 const GROUP = "/apis/resource.k8s.io/v1";
@@ -31,6 +32,18 @@ const completeClaim = {
 const device = { driver: "gpu.example.com", pool: "node-1", device: "gpu-0" };
 
 testKinds([
+  {
+    path: `${GROUP}/devicetaintrules`,
+    object: { spec: { deviceSelector: device, taint: { key: "broken", effect: "NoExecute" } } },
+    filled: { metadata: { generation: 1 }, spec: { taint: { timeAdded: expect.any(String) } } },
+    row: ["broken", "", "NoExecute", expect.any(String)],
+    refused: [
+      [{ spec: { taint: { key: "broken", effect: "" } } }, "spec.taint.effect: Required value"],
+    ],
+    fixed: [
+      [{ spec: { deviceSelector: { pool: "" } } }, "spec.deviceSelector.pool: Required value"],
+    ],
+  },
   {
     path: `${GROUP}/deviceclasses`,
     name: "gpu.example.com",

@@ -44,6 +44,12 @@ const get = async (path: string): Promise<Tree> =>
   (await server.send({ path: METRICS + path })).json();
 
 describe("metrics.k8s.io", () => {
+  it.each(["/nodes", "/namespaces/default/pods/web"])("serves %s in v1, too", async (path) => {
+    const stable = await server.send({ path: `/apis/metrics.k8s.io/v1${path}` });
+    const beta = JSON.stringify(await get(path)).replaceAll("v1beta1", "v1");
+    expect(stable.json()).toEqual(JSON.parse(beta));
+  });
+
   it("reports the usage of nodes, and of pods that have metrics for all containers", async () => {
     const nodes = await get("/nodes");
     expect(nodes).toMatchObject({ kind: "NodeMetricsList", apiVersion: "metrics.k8s.io/v1beta1" });

@@ -21,6 +21,25 @@ describe.concurrent("dynamic resources", () => {
     });
   });
 
+  // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 DeviceTaintRule
+  it("device taint rules support every verb, and have a status", async () => {
+    const path = `${GROUP}/devicetaintrules`;
+    const sample = { spec: { taint: { key: "testing", effect: "None" } } };
+    const change = { spec: { taint: { key: "testing", effect: "NoExecute" } } };
+    await expectLifecycle(cluster.api, { path, sample, change });
+    await cluster.api.create(path, { metadata: { name: "status" }, ...sample });
+    const condition = {
+      type: "Tested",
+      reason: "Test",
+      message: "A test",
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+    };
+    await expectStatusEndpoint(cluster.api, `${path}/status`, {
+      patch: { conditions: [{ ...condition, status: "False" }] },
+      update: { conditions: [{ ...condition, status: "True" }] },
+    });
+  });
+
   // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 ResourceClaim
   it("resource claims support every verb, and have a status", async () => {
     const { name } = await cluster.api.namespace();

@@ -13,6 +13,7 @@ export const CONTROLLER_ACCOUNTS = [
   "cronjob-controller",
   "daemon-set-controller",
   "deployment-controller",
+  "device-taint-eviction-controller",
   "disruption-controller",
   "endpoint-controller",
   "endpointslice-controller",

@@ -12,6 +12,7 @@ import { IP_ADDRESS } from "./networking/ip-address.js";
 import { SERVICE_CIDR } from "./networking/service-cidr.js";
 import { additionalVersionOf } from "./additional-version.js";
 import { DEVICE_CLASS } from "./resource/device-class.js";
+import { DEVICE_TAINT_RULE } from "./resource/device-taint-rule.js";
 import {
   FIRST_BETA_CLAIM,
   FIRST_BETA_SLICE,
@@ -33,6 +34,8 @@ interface StoredKind {
   readonly kind: string;
   readonly namespaced?: true;
   readonly hasStatus?: true;
+  /** Key prefix in the store. Default: the resource. */
+  readonly folder?: string;
   /** All versions. Objects are stored in the first one. */
   readonly versions: readonly [string, ...string[]];
 }
@@ -67,11 +70,52 @@ const STORED: readonly StoredKind[] = [
     versions: ["v1alpha1"],
   },
   {
-    group: "resource.k8s.io",
-    resource: "devicetaintrules",
-    kind: "DeviceTaintRule",
+    group: "lifecycle.k8s.io",
+    resource: "evictions",
+    kind: "Eviction",
+    namespaced: true,
     hasStatus: true,
-    versions: ["v1alpha3", "v1beta2"],
+    versions: ["v1alpha1"],
+  },
+  {
+    group: "lifecycle.k8s.io",
+    resource: "evictionrequests",
+    kind: "EvictionRequest",
+    namespaced: true,
+    hasStatus: true,
+    versions: ["v1alpha1"],
+  },
+  {
+    group: "resource.k8s.io",
+    resource: "resourcepoolstatusrequests",
+    kind: "ResourcePoolStatusRequest",
+    hasStatus: true,
+    versions: ["v1alpha3"],
+  },
+  {
+    group: "scheduling.k8s.io",
+    resource: "compositepodgroups",
+    kind: "CompositePodGroup",
+    namespaced: true,
+    hasStatus: true,
+    versions: ["v1alpha3"],
+  },
+  {
+    group: "scheduling.k8s.io",
+    resource: "podgroups",
+    kind: "PodGroup",
+    namespaced: true,
+    hasStatus: true,
+    versions: ["v1beta1", "v1alpha3"],
+  },
+  {
+    group: "scheduling.k8s.io",
+    resource: "workloads",
+    kind: "Workload",
+    namespaced: true,
+    versions: ["v1beta1", "v1alpha3"],
+    // The version v1alpha1 has other fields, and Kubernetes has no conversion for it.
+    folder: "scheduling.k8s.io/workloads",
   },
   {
     group: "scheduling.k8s.io",
@@ -103,6 +147,10 @@ export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [
   }),
   additionalVersionOf(VOLUME_ATTRIBUTES_CLASS, "v1beta1", {
     deprecation: replacementWarning(VOLUME_ATTRIBUTES_CLASS, "v1beta1", 34),
+  }),
+  additionalVersionOf(DEVICE_TAINT_RULE, "v1beta2"),
+  additionalVersionOf(DEVICE_TAINT_RULE, "v1alpha3", {
+    deprecation: deprecationWarning(DEVICE_TAINT_RULE, "v1alpha3", 36),
   }),
   additionalVersionOf(DEVICE_CLASS, "v1beta2", {
     deprecation: replacementWarning(DEVICE_CLASS, "v1beta2", 36),
@@ -143,7 +191,12 @@ function deprecationWarning({ group, kind }: Resource, version: string, minor: n
   return `${group}/${version} ${kind} is deprecated in v1.${minor}+, unavailable in v1.${minor + MINORS_LEFT}+`;
 }
 
-function storedKinds({ versions, hasStatus, ...names }: StoredKind): readonly KindDefinition[] {
+function storedKinds({
+  versions,
+  hasStatus,
+  folder,
+  ...names
+}: StoredKind): readonly KindDefinition[] {
   const [version, ...others] = versions;
   const identity = { namespaced: false, ...names, version };
   const first: KindDefinition = {
@@ -154,7 +207,7 @@ function storedKinds({ versions, hasStatus, ...names }: StoredKind): readonly Ki
     verbs: COLLECTION_VERBS,
     subresources: hasStatus ? [statusSubresource(identity)] : [],
     unattended: true,
-    storage: { folder: names.resource },
+    storage: { folder: folder ?? names.resource },
     defaults: (object) => object,
     strategy: hasStatus ? workloadStrategy<KubeObject>() : clientOwnedStrategy<KubeObject>(),
     rules: METADATA_ONLY,

@@ -70,6 +70,7 @@ import { SERVICE_CIDR } from "./networking/service-cidr.js";
 import { CLUSTER_ROLE_BINDING, ROLE_BINDING } from "./rbac/role-bindings.js";
 import { CLUSTER_ROLE, ROLE } from "./rbac/roles.js";
 import { DEVICE_CLASS } from "./resource/device-class.js";
+import { DEVICE_TAINT_RULE } from "./resource/device-taint-rule.js";
 import { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.js";
 import { RESOURCE_SLICE } from "./resource/resource-slice.js";
@@ -150,6 +151,7 @@ export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = 
   PRIORITY_CLASS,
   API_SERVICE,
   DEVICE_CLASS,
+  DEVICE_TAINT_RULE,
   RESOURCE_CLAIM,
   RESOURCE_CLAIM_TEMPLATE,
   RESOURCE_SLICE,

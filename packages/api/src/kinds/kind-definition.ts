@@ -206,6 +206,8 @@ export interface WriteStrategy<S extends KubeObject> {
   readonly orphans?: { readonly warning?: string };
   /** The part of the object whose changes increase metadata.generation. Undefined if the kind has no generation. */
   generationOf(object: S): unknown;
+  /** Sets defaults that are the time of the write. */
+  addTimes?(now: S, nowText: string, before?: S): S;
   /** Removes fields of a new object that clients cannot set, and adds the server's fields. */
   prepareCreate(object: S): S;
   /** Restores fields that an update cannot change, such as the status and allocated values. */

@@ -4,12 +4,14 @@
  */
 import type { PodFailurePolicyOnPodConditionsPattern } from "../gen/batch-v1.js";
 import type { EndpointPort } from "../gen/discovery-v1.js";
+import type { DeviceToleration } from "../gen/resource-v1.js";
 import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity.js";
 import type { Schema } from "../schema/schema.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { LABEL_SELECTOR } from "../validation/label-selector.js";
 import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
 import { CONTAINER } from "./container.js";
+import { DISABLED_FIELDS, dropDisabledFields } from "./disabled-fields.js";
 import { mapTypeNameOf, mapTypes, pathText } from "./map-types.js";
 import { POD_SPEC } from "./pod-spec.js";
 import { POD_TEMPLATE } from "./pod-template.js";
@@ -87,9 +89,13 @@ const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<
     "io.k8s.api.discovery.v1.EndpointPort",
     defineDefaults<EndpointPort>({ name: "", protocol: "TCP" }),
   ],
+  [
+    "io.k8s.api.resource.v1.DeviceToleration",
+    defineDefaults<DeviceToleration>({ operator: "Equal" }),
+  ],
 ]);
 
-const COMPLETED = typeNamesDefining("complete");
+const COMPLETED = new Set([...typeNamesDefining("complete"), ...DISABLED_FIELDS.keys()]);
 const CHECKED = typeNamesDefining("check");
 
 /**
@@ -107,14 +113,15 @@ interface TypedObject<T extends object> {
 }
 
 /**
- * Sets the defaults of all types in the object. Idempotent. `done` is an already complete object
- * from which this one was derived.
+ * Sets the defaults of all types in the object, and drops disabled fields. Idempotent. `done` is an
+ * already complete object from which this one was derived.
  */
 export function applyTypeDefaults<T extends object>(
   { object, ...type }: TypedObject<T>,
   done?: object,
 ): T {
-  return mapTypes({ ...type, wanted: COMPLETED, done }, object, (typeName, value) => {
+  return mapTypes({ ...type, wanted: COMPLETED, done }, object, (typeName, given) => {
+    const value = dropDisabledFields(typeName, given);
     const definition = TYPES.get(typeName);
     return definition?.complete ? definition.complete(value) : value;
   });

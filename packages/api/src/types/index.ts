@@ -27,13 +27,17 @@ export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
 export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
 export { localVolume } from "./local-volume.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
+export { taintsFromRules } from "./device-taints.js";
 export { normalizeZeroValues } from "./normalize-zero-values.js";
 export {
   canBeReserved,
   CLAIM_FINALIZER,
+  claimEntriesOf,
   claimNameOf,
   claimsOfPod,
   consumerOf,
+  EXTENDED_RESOURCES_ENTRY,
+  isClaimedResource,
   isClaimOwnedBy,
   isReservedFor,
   noLongerNeedsClaims,

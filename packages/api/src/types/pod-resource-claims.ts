@@ -10,6 +10,22 @@ import { hasEnded } from "../pod-state.js";
 const MAX_CONSUMERS = 256;
 /** Finalizer of a claim with allocated devices. Keeps the claim until they are released. */
 export const CLAIM_FINALIZER = "resource.kubernetes.io/delete-protection";
+/** Entry name for the claim of extended resources. It is invalid in a spec, so it cannot collide. */
+export const EXTENDED_RESOURCES_ENTRY = "<extended-resources>";
+
+/** The claims of the spec. A bound pod may also have the scheduler's claim for extended resources. */
+export function claimEntriesOf({ spec, status }: Pod): readonly PodResourceClaim[] {
+  const entries = spec?.resourceClaims ?? [];
+  const resourceClaimName = status?.extendedResourceClaimStatus?.resourceClaimName;
+  if (!resourceClaimName || !spec?.nodeName) return entries;
+  return [...entries, { name: EXTENDED_RESOURCES_ENTRY, resourceClaimName }];
+}
+
+/** Whether the pod gets this extended resource from a claim instead of a device plug-in. */
+export function isClaimedResource({ status }: Pod, name: string): boolean {
+  const mappings = status?.extendedResourceClaimStatus?.requestMappings ?? [];
+  return mappings.some(({ resourceName }) => resourceName === name);
+}
 
 export type ClaimName =
   /** `isMade` is true if the claim was created from a template for this pod alone. */
@@ -38,7 +54,7 @@ export function claimsOfPod<Claim extends ResourceClaim>(
   find: (name: string) => Claim | undefined,
 ): { readonly claims: readonly Claim[] } | { readonly problem: string } {
   const claims: Claim[] = [];
-  for (const entry of pod.spec?.resourceClaims ?? []) {
+  for (const entry of claimEntriesOf(pod)) {
     const found = claimNameOf(pod, entry);
     if (found.kind === "not-needed") continue;
     const podName = `${pod.metadata.namespace}/${pod.metadata.name}`;

@@ -103,6 +103,6 @@ it.each<readonly [string, PodSpec, readonly string[]]>([
 
 it("podWarnings() says that workloadRef has no effect", () => {
   expect(podWarnings({ spec: { ...only, workloadRef: { name: "a", podGroup: "b" } } })).toEqual([
-    "spec.workloadRef: has no effect, and is unknown to Kubernetes 1.36",
+    "spec.workloadRef: has no effect, and was removed in Kubernetes 1.36",
   ]);
 });

@@ -34,7 +34,7 @@ export function podWarnings({ metadata, spec }: PodOrTemplate, prefix = ""): str
     ...portWarnings(spec, at),
     ...selectorWarnings(spec, at),
     ...(spec.workloadRef
-      ? [`${at}.workloadRef: has no effect, and is unknown to Kubernetes 1.36`]
+      ? [`${at}.workloadRef: has no effect, and was removed in Kubernetes 1.36`]
       : []),
   ];
 }

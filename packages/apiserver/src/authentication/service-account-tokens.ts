@@ -147,7 +147,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     return {
       ...request,
       metadata: { name, namespace, creationTimestamp: timeText(nowMs) },
-      spec: { ...request.spec, audiences, expirationSeconds: seconds },
+      spec: { audiences, expirationSeconds: seconds, boundObjectRef: reference },
       status: {
         token: signToken(claims, this.keys.signing),
         expirationTimestamp: timeText((now + seconds) * 1_000),

@@ -179,7 +179,7 @@ function fillSystemFields(
   } = object.metadata;
   const isCounted = strategy.generationOf(object) !== undefined;
   return {
-    ...object,
+    ...(strategy.addTimes?.(object, nowText(dependencies)) ?? object),
     metadata: {
       ...metadata,
       uid: dependencies.newUid(),

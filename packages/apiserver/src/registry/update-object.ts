@@ -192,7 +192,8 @@ async function prepareUpdate(
     throwIfInvalid(kind, object, causes);
     return object;
   }
-  const object = kind.strategy.prepareUpdate(complete, before);
+  const timed = kind.strategy.addTimes?.(complete, nowText(dependencies), before) ?? complete;
+  const object = kind.strategy.prepareUpdate(timed, before);
   const update = { kind, schema, object, before };
   const causes =
     rules === "update"

@@ -7,6 +7,7 @@ import type { Stored } from "@sagong/api";
 import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
+  additionalVersionOf,
   NODE,
   NODE_METRICS,
   type NodeMetrics,
@@ -34,7 +35,7 @@ const PATH = "/stats/summary?only_cpu_and_memory=true";
 /** Length of an agent's measurement window. It equals metrics-server's resolution. */
 const WINDOW = "15s";
 
-/** Registers both metrics resources. */
+/** Registers both metrics resources. Their versions v1beta1 and v1 have the same fields. */
 export function serveResourceMetrics(dependencies: ResourceMetricsDependencies): void {
   const { registry } = dependencies;
   registry.serveComputed(NODE_METRICS, async () => {
@@ -49,6 +50,8 @@ export function serveResourceMetrics(dependencies: ResourceMetricsDependencies):
       summary.pods.flatMap((stats) => podMetrics(pods.get(stats.podRef.uid), stats) ?? []),
     );
   });
+  registry.catalogue.add(additionalVersionOf(NODE_METRICS, "v1"));
+  registry.catalogue.add(additionalVersionOf(POD_METRICS, "v1"));
 }
 
 interface NodeSummary {

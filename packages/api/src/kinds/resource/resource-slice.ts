@@ -19,7 +19,7 @@ export const RESOURCE_SLICE: KindDefinition<ResourceSlice> = {
   subresources: [],
   storage: { folder: "resourceslices" },
   defaults: (slice) => slice,
-  strategy: { ...clientOwnedStrategy<ResourceSlice>(), generationOf: ({ spec }) => spec },
+  strategy: { ...clientOwnedStrategy<ResourceSlice>(), generationOf: ({ spec }) => spec, addTimes },
   rules: {
     ...METADATA_ONLY,
     always: validateSlice,
@@ -45,5 +45,16 @@ export const RESOURCE_SLICE: KindDefinition<ResourceSlice> = {
   selectableFields: [
     { name: "spec.nodeName", read: ({ spec }) => spec.nodeName ?? "" },
     { name: "spec.driver", read: ({ spec }) => spec.driver },
+    { name: "spec.pool.name", read: ({ spec }) => spec.pool.name },
   ],
 };
+
+function addTimes(slice: ResourceSlice, timeAdded: string): ResourceSlice {
+  if (!slice.spec.devices?.some(({ taints }) => taints)) return slice;
+  const devices = slice.spec.devices.map((device) =>
+    device.taints
+      ? { ...device, taints: device.taints.map((taint) => ({ timeAdded, ...taint })) }
+      : device,
+  );
+  return { ...slice, spec: { ...slice.spec, devices } };
+}

@@ -3,6 +3,7 @@ import type {
   Counter,
   Device,
   DeviceAttribute,
+  DeviceTaint,
   ResourceSlice,
   ResourceSliceSpec,
 } from "../../gen/resource-v1.js";
@@ -57,6 +58,17 @@ export function validateSlice({ spec = {} }: Given<ResourceSlice>, errors: Field
   }
 }
 
+export function validateDeviceTaint(
+  { key = "", value = "", effect = "" }: Given<DeviceTaint>,
+  at: string,
+  errors: FieldErrors,
+): void {
+  for (const why of qualifiedNameErrors(key)) errors.invalid(`${at}.key`, key, why);
+  for (const why of labelValueErrors(value)) errors.invalid(`${at}.value`, value, why);
+  if (effect === "") errors.required(`${at}.effect`);
+  else if (!EFFECTS.includes(effect)) errors.notSupported(`${at}.effect`, effect, EFFECTS);
+}
+
 const PLACES = ["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"] as const;
 
 /** Exactly one field must specify which nodes can use the devices. */
@@ -100,13 +112,8 @@ function validateDevice(
   for (const key of Object.keys(capacity))
     validateAttributeName(key, `${at}.capacity[${key}]`, errors);
   validateMaxItems(taints, MAX_TAINTS, `${at}.taints`, errors);
-  for (const [i, { key = "", value = "", effect = "" }] of taints.entries()) {
-    const place = `${at}.taints[${i}]`;
-    for (const why of qualifiedNameErrors(key)) errors.invalid(`${place}.key`, key, why);
-    for (const why of labelValueErrors(value)) errors.invalid(`${place}.value`, value, why);
-    if (effect === "") errors.required(`${place}.effect`);
-    else if (!EFFECTS.includes(effect)) errors.notSupported(`${place}.effect`, effect, EFFECTS);
-  }
+  for (const [i, taint] of taints.entries())
+    validateDeviceTaint(taint, `${at}.taints[${i}]`, errors);
   validateMaxItems(consumesCounters, MAX_CONSUMPTIONS, `${at}.consumesCounters`, errors);
   for (const [i, { counterSet, counters }] of consumesCounters.entries()) {
     const place = `${at}.consumesCounters[${i}]`;

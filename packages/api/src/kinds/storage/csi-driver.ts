@@ -18,6 +18,7 @@ const DEFAULTS: CSIDriverSpec = {
   volumeLifecycleModes: ["Persistent"],
   requiresRepublish: false,
   seLinuxMount: false,
+  preventPodSchedulingIfMissing: false,
 };
 
 export const CSI_DRIVER: KindDefinition<CSIDriver> = {

@@ -179,6 +179,9 @@ export const PODS: TypeSentences = {
   "resource.v1.DeviceClass": {
     "": "A class of devices, such as all GPUs. Claims request devices of a class.",
   },
+  "resource.v1.DeviceTaintRule": {
+    "": "Taints the selected devices, which keeps new claims away or evicts their pods.",
+  },
   "resource.v1.ResourceClaim": {
     "": "A request for devices, for one or several pods.",
   },

@@ -171,6 +171,7 @@ export const CLUSTER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> = {
     resourceRule("patch update", "resourceclaims/binding", "resource.k8s.io"),
     resourceRule("update", "pods/finalizers"),
     resourceRule(READ, "resourceslices", "resource.k8s.io"),
+    resourceRule(READ, "devicetaintrules", "resource.k8s.io"),
   ],
   "system:kubelet-api-admin": [
     resourceRule(READ, "nodes"),

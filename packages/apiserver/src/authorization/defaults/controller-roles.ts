@@ -77,6 +77,8 @@ export const CONTROLLER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> =
     resourceRule("patch update", "pods/status"),
     resourceRule(READ, "deviceclasses resourceclaims resourceslices", "resource.k8s.io"),
     EVENTS,
+    resourceRule("patch update", "devicetaintrules/status", "resource.k8s.io"),
+    resourceRule(READ, "devicetaintrules", "resource.k8s.io"),
   ],
   "disruption-controller": [
     resourceRule(READ, "deployments", "apps extensions"),

@@ -8,14 +8,14 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { isIPv6 } from "node:net";
 import type { Container, HTTPGetAction } from "@sagong/api/gen/core-v1";
-import type { Clock } from "@sagong/base";
+import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
 import { dialError } from "../runtime/dial-error.js";
 import { portNumber } from "./port-number.js";
 
 export interface HttpGetOptions {
   readonly container: Container;
   readonly podIp: string;
-  readonly userAgent: "kube-probe/1.36" | "kube-lifecycle/1.36";
+  readonly userAgent: "kube-probe" | "kube-lifecycle";
   readonly clock: Clock;
   readonly timeoutMs: number;
   /** Aborts the request. */
@@ -88,7 +88,7 @@ function headersOf({ httpHeaders = [] }: HTTPGetAction, userAgent: string): Head
   for (const { name, value } of httpHeaders) (headers[name.toLowerCase()] ??= []).push(value);
   const { accept = ["*/*"], ...others } = headers;
   return {
-    "user-agent": [userAgent],
+    "user-agent": [`${userAgent}/${KUBERNETES_VERSION.split(".", 2).join(".")}`],
     ...(accept[0] === "" ? {} : { accept }),
     ...others,
     connection: ["close"],

@@ -46,7 +46,7 @@ it("httpGet: sends its headers, accepts any response, and falls back to plain HT
   const httpGet = { path: "bye?now", port, httpHeaders };
   expect(await run({ httpGet })).toBeUndefined();
   expect(await run({ httpGet: { ...httpGet, scheme: "HTTPS" } })).toBeUndefined();
-  const common = ["/bye?now", "1", "kube-lifecycle/1.36"];
+  const common = ["/bye?now", "1", "kube-lifecycle/1.37"];
   expect(asked).toEqual([
     [...common, "secret"],
     [...common, undefined],

@@ -57,7 +57,7 @@ async function runHttpHook(
   action: HTTPGetAction,
   context: Omit<HttpGetOptions, "userAgent">,
 ): Promise<void> {
-  const options = { ...context, userAgent: "kube-lifecycle/1.36" } as const;
+  const options = { ...context, userAgent: "kube-lifecycle" } as const;
   try {
     await httpGet(action, options);
   } catch (error) {

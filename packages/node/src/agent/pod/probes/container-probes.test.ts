@@ -245,7 +245,7 @@ describe("ContainerProbes over the network", () => {
     const get = (path: string, more: Partial<Probe> = {}): Promise<string> =>
       outcomeOf({ httpGet: { path, port }, ...more });
     expect(await get("/ok")).toBe("ready");
-    expect(headers()).toMatchObject({ "user-agent": "kube-probe/1.36", connection: "close" });
+    expect(headers()).toMatchObject({ "user-agent": "kube-probe/1.37", connection: "close" });
     expect(await get("/moved")).toBe("ready");
     for (const path of ["/broken", "/login"]) {
       const sentence = "Readiness probe failed: HTTP probe failed with statuscode: 503";

@@ -58,7 +58,7 @@ export async function runProbe(
     const { host = target.podIp, port } = place;
     if (probe.httpGet) {
       const { container, podIp } = target;
-      const options = { container, podIp, userAgent: "kube-probe/1.36", clock, timeoutMs } as const;
+      const options = { container, podIp, userAgent: "kube-probe", clock, timeoutMs } as const;
       return await runHttpProbe(probe.httpGet, options);
     }
     if (probe.tcpSocket) return await tcpConnect(host, port, timeoutMs);
