@@ -4,6 +4,7 @@
  */
 import type { KeyObject } from "node:crypto";
 import {
+  DEVICE_TAINT_RULES,
   GATEWAY_CLASSES,
   GATEWAYS,
   HTTP_ROUTES,
@@ -12,6 +13,7 @@ import {
   isServed,
   type Resource,
   RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
   VOLUME_ATTACHMENTS,
   VOLUME_SNAPSHOTS,
 } from "@sagong/api";
@@ -39,6 +41,7 @@ import { CsiResizer } from "./csi-resizer/reconciler.js";
 import { CsiSnapshotter } from "./csi-snapshotter/reconciler.js";
 import { DaemonSetController } from "./daemon-set/reconciler.js";
 import { DeploymentController } from "./deployment/reconciler.js";
+import { DeviceTaintEvictionController } from "./device-taint-eviction/reconciler.js";
 import { DisruptionController } from "./disruption/reconciler.js";
 import { StaleTargetController } from "./disruption/stale-disruption-targets.js";
 import { EndpointSliceMirroringController } from "./endpoint-slice-mirroring/reconciler.js";
@@ -186,6 +189,9 @@ export function deferredControllers(
             recorder("resource-claim-controller", "resource_claim"),
           ),
         ]
+      : []),
+    ...(serves(DEVICE_TAINT_RULES, RESOURCE_CLAIMS, RESOURCE_SLICES)
+      ? [new DeviceTaintEvictionController(context, recorder("device-taint-eviction-controller"))]
       : []),
     ...(serves(VOLUME_ATTACHMENTS)
       ? [new AttachDetachController(context, recorder("attachdetach-controller"))]

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { NODES, RESOURCE_CLAIMS } from "@sagong/api";
+import { NODES, type ObjectKey, PODS, RESOURCE_CLAIMS } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { consumerOf } from "@sagong/api/types";
 import {
@@ -46,6 +46,11 @@ async function runWithClaim(name: string, command: readonly string[]): Promise<P
     restartPolicy: "Never",
     resourceClaims: [{ name: "device", resourceClaimName: key.name }],
   });
+  await allocateClaim(key, pod);
+  return pod;
+}
+
+async function allocateClaim(key: ObjectKey, pod: Pod): Promise<void> {
   const results = [{ request: "gpu", driver: DRIVER, pool: "pool", device: "one" }];
   const status = { allocation: { devices: { results } }, reservedFor: [consumerOf(pod)] };
   await cluster.client.patch(
@@ -54,7 +59,6 @@ async function runWithClaim(name: string, command: readonly string[]): Promise<P
     { status },
     { type: "merge", subresource: "status" },
   );
-  return pod;
 }
 
 describe("devices of a node", () => {
@@ -73,6 +77,31 @@ describe("devices of a node", () => {
     await logOf("brief", `${DRIVER} brief-gpu\n`);
     // The pod has ended, but its object still exists.
     await eventually(() => expect(driver.calls.at(-1)).toBe("unprepare brief-gpu"));
+    await driver.stop();
+  });
+
+  it("a container gets the devices of its extended resource from the scheduler's claim", async () => {
+    const driver = await startDriver();
+    await waitForRegistration(driver);
+    const { client } = cluster;
+    const key = { namespace: "default", name: "extended" };
+    const resourceName = "deviceclass.resource.kubernetes.io/gpu";
+    const resources = { limits: { [resourceName]: "1" } };
+    const main = { name: "main", command: ["sh", "-c", "echo $DEVICE_OF"], resources };
+    const pod = await cluster.run(key.name, [main], { restartPolicy: "Never", nodeName: "" });
+    const requests = [{ name: "gpu", exactly: { deviceClassName: "gpu" } }];
+    await client.create(RESOURCE_CLAIMS, { metadata: key, spec: { devices: { requests } } });
+    await allocateClaim(key, pod);
+    const requestMappings = [{ containerName: "main", resourceName, requestName: "gpu" }];
+    const status = {
+      extendedResourceClaimStatus: { resourceClaimName: key.name, requestMappings },
+    };
+    await client.patch(PODS, key, { status }, { type: "merge", subresource: "status" });
+    const binding = { metadata: key, target: { name: "node-1" } };
+    await client.createSubresource(PODS, key, "binding", binding);
+    await logOf(key.name, "extended\n");
+    await eventually(() => expect(driver.calls.at(-1)).toBe("unprepare extended"));
+    expect((await client.get(PODS, key)).status).toMatchObject(status);
     await driver.stop();
   });
 

@@ -4,6 +4,7 @@
  */
 import {
   DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
   isServed,
   keyText,
   type Resource,
@@ -15,6 +16,7 @@ import { writeJson } from "@sagong/api/codec";
 import type {
   AllocationResult,
   DeviceClass,
+  DeviceTaintRule,
   ResourceClaim,
   ResourceSlice,
 } from "@sagong/api/gen/resource-v1";
@@ -28,6 +30,7 @@ export class AllocatedDevices implements DeviceView {
   readonly #claims: Informer<ResourceClaim> | undefined;
   readonly #classes: Informer<DeviceClass> | undefined;
   readonly #slices: Informer<ResourceSlice> | undefined;
+  readonly #rules: Informer<DeviceTaintRule> | undefined;
   /** Allocations by claim UID, until the claim itself contains them. */
   readonly #assumed = new Map<string, AllocationResult>();
   #taken: ReadonlySet<string> | undefined;
@@ -37,6 +40,7 @@ export class AllocatedDevices implements DeviceView {
     this.#claims = context.informer(RESOURCE_CLAIMS);
     this.#classes = context.informer(DEVICE_CLASSES);
     this.#slices = context.informer(RESOURCE_SLICES);
+    if (isServed(served, DEVICE_TAINT_RULES)) this.#rules = context.informer(DEVICE_TAINT_RULES);
   }
 
   /** Calls back when devices may have become available. */
@@ -49,6 +53,7 @@ export class AllocatedDevices implements DeviceView {
     });
     this.#classes?.onChange(changed);
     this.#slices?.onChange(changed);
+    this.#rules?.onChange(changed);
   }
 
   claim(namespace: string | undefined, name: string): Stored<ResourceClaim> | undefined {
@@ -61,6 +66,14 @@ export class AllocatedDevices implements DeviceView {
 
   deviceClass(name: string): DeviceClass | undefined {
     return this.#classes?.get(name);
+  }
+
+  classes(): readonly Stored<DeviceClass>[] {
+    return this.#classes?.list() ?? [];
+  }
+
+  taintRules(): readonly DeviceTaintRule[] {
+    return this.#rules?.list() ?? [];
   }
 
   slices(): readonly ResourceSlice[] {

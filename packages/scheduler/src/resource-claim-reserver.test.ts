@@ -1,6 +1,7 @@
 import {
   ApiError,
   DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
   NODES,
   PODS,
   RESOURCE_CLAIMS as CLAIMS,
@@ -83,7 +84,86 @@ const poolOf = async (name: string): Promise<string | undefined> => {
   return status?.allocation?.devices?.results?.[0]?.pool;
 };
 
+describe("extended resources", () => {
+  const GPU = "a.com/gpu";
+  const requestResource = (name: string, resource = GPU): Promise<Pod> => {
+    const container = { image: "i", resources: { limits: { [resource]: "1" } } };
+    const spec = {
+      initContainers: [{ name: "init", ...container }],
+      containers: [{ name: "main", ...container }],
+    };
+    return cluster.client.create(PODS, { metadata: keyOf(name), spec });
+  };
+  const nameResource = (): Promise<unknown> =>
+    cluster.client.patch(
+      DEVICE_CLASSES,
+      { name: "gpu" },
+      { spec: { extendedResourceName: GPU } },
+      { type: "merge" },
+    );
+
+  it("waiting pods get a device each once a class provides their resource", async () => {
+    for (const name of ["p1", "p2", "p3"]) await requestResource(name);
+    await cluster.elapse(2_000);
+    await nameResource();
+    await cluster.elapse(5_000);
+    expect((await listPodNodes()).toSorted()).toEqual(["a", "b", "none"]);
+    const pod = (await cluster.pods()).find(({ spec }) => spec?.nodeName === "a");
+    const status = pod?.status?.extendedResourceClaimStatus;
+    expect(await poolOf(status?.resourceClaimName ?? "")).toBe("a");
+    expect(status?.requestMappings).toEqual(
+      ["main", "init"].map((containerName) => ({
+        containerName,
+        resourceName: GPU,
+        requestName: "container-1-request-0",
+      })),
+    );
+  });
+
+  it("a node with a device plug-in needs no claim", async () => {
+    const patch = { status: { allocatable: { [GPU]: "1" } } };
+    await cluster.client.patch(NODES, { name: "a" }, patch, {
+      type: "merge",
+      subresource: "status",
+    });
+    await nameResource();
+    for (const name of ["p1", "p2", "p3"]) await requestResource(name);
+    await cluster.elapse(5_000);
+    expect((await listPodNodes()).toSorted()).toEqual(["a", "b", "none"]);
+    expect((await cluster.client.list(CLAIMS)).items).toHaveLength(1);
+  });
+
+  it("the claim of a failed binding is replaced", async () => {
+    refusals = Infinity;
+    await requestResource("p1", "deviceclass.resource.kubernetes.io/gpu");
+    const getMetadata = async () => (await cluster.client.list(CLAIMS)).items[0]?.metadata;
+    await cluster.until(async () => (await getMetadata())?.deletionTimestamp !== undefined);
+    refusals = 0;
+    const name = (await getMetadata())?.name ?? "";
+    // The claim controller does this in a cluster.
+    await cluster.client.patch(
+      CLAIMS,
+      keyOf(name),
+      { metadata: { finalizers: null } },
+      { type: "merge" },
+    );
+    await cluster.until(async () => !(await listPodNodes()).includes("none"));
+    expect(await listPodNodes()).toEqual([await poolOf(name)]);
+  });
+});
+
 describe("ResourceClaimReserver", () => {
+  it("skips a device while a rule taints it", async () => {
+    const metadata = { name: "repair" };
+    const spec = { deviceSelector: { pool: "a" }, taint: { key: "broken", effect: "NoSchedule" } };
+    await cluster.client.create(DEVICE_TAINT_RULES, { metadata, spec });
+    for (const name of ["p1", "p2"]) await Promise.all([makeClaim(name), makePod(name, name)]);
+    await cluster.elapse(5_000);
+    expect((await listPodNodes()).toSorted()).toEqual(["b", "none"]);
+    await cluster.client.delete(DEVICE_TAINT_RULES, metadata);
+    await cluster.until(async () => (await listPodNodes()).includes("a"));
+  });
+
   it("allocates each device once when many pods arrive at the same time", async () => {
     const names = ["p1", "p2", "p3"];
     await Promise.all(names.map(makeClaim));

@@ -18,9 +18,11 @@ import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { CLAIM_FINALIZER, consumerOf, isReservedFor } from "@sagong/api/types";
 import type { Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
+import { deleteByUid } from "@sagong/client/controller";
 import type { AllocatedDevices } from "./allocated-devices.js";
 import { podKey } from "./framework/pod-info.js";
 import {
+  findAbandonedClaim,
   findBlockingClaims,
   type PlacedClaim,
   allocateClaimsOnNode,
@@ -38,7 +40,7 @@ const MAX_ATTEMPTS = 8;
 
 export class ResourceClaimReserver {
   readonly #dependencies: ReserverDependencies;
-  readonly #placed = new Map<string, readonly PlacedClaim[]>();
+  readonly #placed = new Map<string, PlacedClaim[]>();
 
   constructor(dependencies: ReserverDependencies) {
     this.#dependencies = dependencies;
@@ -49,9 +51,9 @@ export class ResourceClaimReserver {
    * get these devices.
    */
   reserve(pod: Pod, node: Stored<Node> | undefined): void {
-    if (!usesClaims(pod) || !node) return;
     const { ledger } = this.#dependencies;
-    const placed = allocateClaimsOnNode(pod, node, ledger) ?? [];
+    if (!usesClaims(pod, ledger) || !node) return;
+    const placed = [...(allocateClaimsOnNode(pod, node, ledger) ?? [])];
     for (const { claim, allocation } of placed)
       if (allocation) ledger.assume(claim.metadata.uid, allocation);
     this.#placed.set(podKey(pod), placed);
@@ -59,8 +61,16 @@ export class ResourceClaimReserver {
 
   /** Writes the allocations and reservations. Rejects after a conflict. */
   async preBind(pod: Pod, signal: AbortSignal): Promise<void> {
-    for (const placed of this.#placed.get(podKey(pod)) ?? [])
-      await this.#writeReservation(pod, placed, signal);
+    const all = this.#placed.get(podKey(pod));
+    if (!all) return;
+    for (const [i, placed] of all.entries())
+      if (placed.requestMappings) all[i] = await this.#createClaim(placed, signal);
+    for (const placed of all) await this.#writeReservation(pod, placed, signal);
+    await this.#writeExtendedStatus(
+      pod,
+      all.find((one) => one.requestMappings),
+      signal,
+    );
   }
 
   /** Drops a bound pod's in-memory reservations, because its claims now record them. */
@@ -82,8 +92,43 @@ export class ResourceClaimReserver {
    * cannot run the pod, and those devices rule out all other nodes.
    */
   async deallocateBlockingClaims(pod: Pod): Promise<void> {
-    for (const claim of findBlockingClaims(pod, this.#dependencies.ledger))
-      await this.#release(pod, claim);
+    const { client, ledger } = this.#dependencies;
+    for (const claim of findBlockingClaims(pod, ledger)) await this.#release(pod, claim);
+    const abandoned = findAbandonedClaim(pod, ledger);
+    if (!abandoned || (await this.#isBound(pod))) return;
+    await this.#release(pod, abandoned);
+    await deleteByUid(client, CLAIMS, abandoned);
+  }
+
+  /** Stores the claim of extended resources, and moves its reserved devices to its new UID. */
+  async #createClaim(placed: PlacedClaim, signal: AbortSignal): Promise<PlacedClaim> {
+    const { client, ledger } = this.#dependencies;
+    const { uid, resourceVersion: _none, ...metadata } = placed.claim.metadata;
+    const claim = await client.create(CLAIMS, { ...placed.claim, metadata }, { signal });
+    if (placed.allocation) ledger.assume(claim.metadata.uid, placed.allocation);
+    ledger.forget(uid);
+    return { ...placed, claim };
+  }
+
+  /** Tells the node which container gets which devices, or removes an earlier attempt's entry. */
+  async #writeExtendedStatus(
+    pod: Pod,
+    placed: PlacedClaim | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (!placed && !pod.status?.extendedResourceClaimStatus) return;
+    const extendedResourceClaimStatus = placed
+      ? { resourceClaimName: placed.claim.metadata.name, requestMappings: placed.requestMappings }
+      : null;
+    const patch = { metadata: { uid: pod.metadata.uid }, status: { extendedResourceClaimStatus } };
+    const options = { type: "merge", subresource: "status", signal } as const;
+    await this.#dependencies.client.patch(PODS, keyOf(pod), patch, options);
+  }
+
+  /** A binding may have succeeded although its response was lost. */
+  async #isBound(pod: Pod): Promise<boolean> {
+    const known = await ifFound(this.#dependencies.client.get(PODS, keyOf(pod)));
+    return known?.metadata.uid === pod.metadata.uid && Boolean(known?.spec?.nodeName);
   }
 
   async #writeReservation(
@@ -125,9 +170,7 @@ export class ResourceClaimReserver {
   async #release(pod: Pod, claim: ResourceClaim): Promise<void> {
     const { client, logger } = this.#dependencies;
     try {
-      // The binding may have succeeded although its response was lost.
-      const known = await ifFound(client.get(PODS, keyOf(pod)));
-      if (known?.metadata.uid === pod.metadata.uid && known?.spec?.nodeName) return;
+      if (await this.#isBound(pod)) return;
       const latest = await ifFound(client.get(CLAIMS, keyOf(claim)));
       if (!latest?.status?.allocation || latest.metadata.uid !== claim.metadata.uid) return;
       const { uid, resourceVersion } = latest.metadata;

@@ -243,7 +243,7 @@ export class Scheduler {
     while (!this.#closed) {
       const pod = await this.#queue.next();
       if (!pod) return;
-      if (usesClaims(pod)) await loadDeviceSelectors();
+      if (usesClaims(pod, this.#cache.devices)) await loadDeviceSelectors();
       if (extenders?.isAnyInterested(pod)) await this.#scheduleWithExtenders(extenders, pod);
       else this.#scheduleOne(pod);
       if (this.#binder.isBusy) await this.#binder.waitForCapacity();

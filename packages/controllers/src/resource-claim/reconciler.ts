@@ -14,7 +14,7 @@ import {
 } from "@sagong/api";
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim, ResourceClaimConsumerReference } from "@sagong/api/gen/resource-v1";
-import { claimNameOf, noLongerNeedsClaims } from "@sagong/api/types";
+import { claimEntriesOf, claimNameOf, noLongerNeedsClaims } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import {
   type Controller,
@@ -72,7 +72,7 @@ export class ResourceClaimController implements Controller {
   start(): void {
     this.#pods.onChange((now, before) => {
       const pod = now ?? before;
-      if (!pod?.spec?.resourceClaims?.length) return;
+      if (!pod || claimEntriesOf(pod).length === 0) return;
       if (now) this.#podQueue.add(keyText(keyOf(now)));
       if (!now || noLongerNeedsClaims(now) || now.metadata.uid !== before?.metadata.uid)
         for (const key of [...claimKeys(pod), ...(before ? claimKeys(before) : [])])
@@ -210,7 +210,7 @@ export class ResourceClaimController implements Controller {
 
 function claimKeys(pod: Pod): string[] {
   const { namespace } = pod.metadata;
-  return (pod.spec?.resourceClaims ?? []).flatMap((entry) => {
+  return claimEntriesOf(pod).flatMap((entry) => {
     const found = claimNameOf(pod, entry);
     return found.kind === "named" ? [keyText({ namespace, name: found.name })] : [];
   });

@@ -76,7 +76,13 @@ function searchNodes(pod: PodInfo, cluster: ClusterView, options: ChooseOptions)
   const own = cluster.node(cluster.nominations.of(pod.key)?.nodeName ?? "");
   if (own && asked.includes(own) && fitsOnNode(own, pod, { stages, cluster }))
     return { kind: "node", nodeName: nameOf(own.node), examined: 0 };
-  const known = options.memory?.getOrCreate(pod, options.plugins, nodes.length);
+  // Verdicts on extended resources also depend on the device classes, so they are not cached.
+  const usesClasses =
+    cluster.devices.classes().length > 0 &&
+    Object.keys(pod.requests).some((name) => name.includes("/"));
+  const known = usesClasses
+    ? undefined
+    : options.memory?.getOrCreate(pod, options.plugins, nodes.length);
   // On its nominated node, this pod is checked without its own reservation. Other pods do see that
   // reservation, so the verdict must not be cached.
   if (own) known?.forget(own.slot);

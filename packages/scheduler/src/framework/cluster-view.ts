@@ -2,7 +2,12 @@
 import type { Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { DeviceClass, ResourceClaim, ResourceSlice } from "@sagong/api/gen/resource-v1";
+import type {
+  DeviceClass,
+  DeviceTaintRule,
+  ResourceClaim,
+  ResourceSlice,
+} from "@sagong/api/gen/resource-v1";
 import type { CSIDriver, CSINode, StorageClass } from "@sagong/api/gen/storage-v1";
 import type { NamespaceLabels } from "./affinity-term.js";
 import type { ImageSpread } from "./image-spread.js";
@@ -62,7 +67,9 @@ export interface DeviceView {
   /** Whether the claim has devices that are not written to its status yet. */
   isBeingAllocated(uid: string): boolean;
   deviceClass(name: string): DeviceClass | undefined;
+  classes(): readonly Stored<DeviceClass>[];
   slices(): readonly ResourceSlice[];
+  taintRules(): readonly DeviceTaintRule[];
   /** Keys of all devices that are allocated or about to be. */
   taken(): ReadonlySet<string>;
 }
@@ -71,6 +78,8 @@ export const NO_DEVICES: DeviceView = {
   claim: () => undefined,
   isBeingAllocated: () => false,
   deviceClass: () => undefined,
+  classes: () => [],
   slices: () => [],
+  taintRules: () => [],
   taken: () => new Set(),
 };

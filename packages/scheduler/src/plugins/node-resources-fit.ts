@@ -11,17 +11,20 @@ import {
   type ScorePlugin,
 } from "../framework/plugin.js";
 import { type PodInfo, priorityOf } from "../framework/pod-info.js";
+import { classOfResource, extendedResourcesOf } from "./dynamic-resources/extended-resources.js";
 
 const SCORED = ["cpu", "memory"] as const;
 
 export const nodeResourcesFit: FilterPlugin & ScorePlugin = {
   name: "NodeResourcesFit",
-  helpedBy: ["node-added", "node-allocatable", "pod-removed"],
+  helpedBy: ["node-added", "node-allocatable", "pod-removed", "devices-changed"],
   weight: 1,
   isLocal: true,
   sign: ({ requests, nonZeroRequests }) => JSON.stringify([requests, nonZeroRequests]),
   helps: (pod, { event, node, nodeBefore, waiting }) => {
     const { requests } = pod;
+    // A device class may provide a resource that the node does not count.
+    if (extendedResourcesOf(pod.pod).some((name) => !node?.allocatable[name])) return true;
     // A change does not help if even the empty node is too small.
     if (!node || !fitsAllocatable(requests, node.allocatable)) return false;
     if (event === "pod-removed") return fitsAfterPreemption(node, pod, waiting?.(pod) ?? []);
@@ -31,9 +34,16 @@ export const nodeResourcesFit: FilterPlugin & ScorePlugin = {
       (name) => (node.allocatable[name] ?? 0) > (before[name] ?? 0),
     );
   },
-  filter: ({ requests }) => {
+  filter: ({ requests }, { devices }) => {
     const asked = Object.entries(requests).filter(([, amount]) => amount > 0);
-    return (node) => checkResources(asked, node);
+    const ofClasses = asked.filter(([name]) => classOfResource(name, devices) !== undefined);
+    if (ofClasses.length === 0) return (node) => checkResources(asked, node);
+    // DynamicResources checks these resources, unless the node has them from a device plug-in.
+    return (node) =>
+      checkResources(
+        asked.filter((one) => !ofClasses.includes(one) || node.allocatable[one[0]]),
+        node,
+      );
   },
   score: ({ nonZeroRequests }) => ({ score: (node) => leastAllocated(nonZeroRequests, node) }),
 };

@@ -3,6 +3,8 @@ import {
   CSI_DRIVERS,
   CSI_NODES,
   DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
+  isServed,
   NAMESPACES,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
@@ -21,7 +23,7 @@ import {
   type DeviceView,
   type StorageView,
 } from "@sagong/scheduler/framework";
-import { devicesIn } from "@sagong/scheduler/plugins";
+import { devicesIn, extendedResourcesOf } from "@sagong/scheduler/plugins";
 import type { Facts } from "../facts.js";
 
 export interface ClusterPart {
@@ -39,7 +41,7 @@ export function clusterOf(facts: Facts, pod: Pod, part?: ClusterPart): ClusterVi
   if (!cache) return undefined;
   if (!part) caches.set(facts, cache);
   const storage = usesClaims(pod) ? storageOf(facts, pod.metadata.namespace) : EMPTY.storage;
-  const devices = pod.spec?.resourceClaims?.length ? devicesOf(facts) : EMPTY.devices;
+  const devices = usesDevices(facts, pod) ? devicesOf(facts) : EMPTY.devices;
   if (!storage || !devices) return undefined;
   cache.storage = storage;
   cache.devices = devices;
@@ -82,10 +84,16 @@ function storageOf(facts: Facts, namespace: string | undefined): StorageView | u
   };
 }
 
+function usesDevices(facts: Facts, pod: Pod): boolean {
+  if (pod.spec?.resourceClaims?.length) return true;
+  return extendedResourcesOf(pod).length > 0 && Boolean(facts.list(DEVICE_CLASSES)?.length);
+}
+
 function devicesOf(facts: Facts): DeviceView | undefined {
   const claims = facts.list(RESOURCE_CLAIMS);
   const classes = facts.list(DEVICE_CLASSES);
   const slices = facts.list(RESOURCE_SLICES);
+  const rules = isServed(facts.resources, DEVICE_TAINT_RULES) ? facts.list(DEVICE_TAINT_RULES) : [];
   if (!claims || !classes || !slices) return undefined;
   const taken = new Set(claims.flatMap(({ status }) => devicesIn(status?.allocation)));
   return {
@@ -93,7 +101,9 @@ function devicesOf(facts: Facts): DeviceView | undefined {
       claims.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name),
     isBeingAllocated: () => false,
     deviceClass: (name) => classes.find(({ metadata }) => metadata.name === name),
+    classes: () => classes,
     slices: () => slices,
+    taintRules: () => rules ?? [],
     taken: () => taken,
   };
 }

@@ -2,7 +2,7 @@
 import { ifFound, keyOf, PODS, RESOURCE_CLAIMS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { claimNameOf, claimsOfPod, isReservedFor } from "@sagong/api/types";
+import { claimEntriesOf, claimNameOf, claimsOfPod, isReservedFor } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import { DeviceError } from "../pod/volumes/volume-context.js";
 
@@ -17,12 +17,13 @@ export async function claimsWithDevices(
   pod: Pod,
   { client, signal }: { readonly client: ObjectClient; readonly signal: AbortSignal },
 ): Promise<readonly UsedClaim[]> {
-  if (!pod.spec?.resourceClaims?.length) return [];
+  const entries = claimEntriesOf(pod);
+  if (entries.length === 0) return [];
   // A pod that was bound to its node manually may get its claims later.
   const latest = (await ifFound(client.get(PODS, keyOf(pod), { signal }))) ?? pod;
   const { namespace } = pod.metadata;
   const known = new Map<string, Stored<ResourceClaim>>();
-  for (const entry of pod.spec.resourceClaims) {
+  for (const entry of entries) {
     const found = claimNameOf(latest, entry);
     if (found.kind !== "named") continue;
     const { name } = found;
@@ -38,7 +39,7 @@ export async function claimsWithDevices(
     if (!isReservedFor(claim, pod))
       throw new DeviceError(`ResourceClaim ${name} is not reserved for the pod`);
   }
-  return pod.spec.resourceClaims.flatMap((one) => {
+  return entries.flatMap((one) => {
     const named = claimNameOf(latest, one);
     const claim = named.kind === "named" ? known.get(named.name) : undefined;
     return claim ? { entry: one.name, claim } : [];

@@ -13,7 +13,7 @@ import {
   type RegisterRequest,
   RegistrationService,
 } from "@sagong/api/gen/grpc/device-plugin";
-import { isExtendedResource } from "@sagong/api/types";
+import { isExtendedResource, isClaimedResource } from "@sagong/api/types";
 import { errorText, type Logger, TaskGroup } from "@sagong/base";
 import {
   type Channel,
@@ -108,7 +108,7 @@ export class DevicePlugins {
   async allocate(pod: Stored<Pod>): Promise<void> {
     for (const container of allContainers(pod)) {
       for (const [resource, amount] of Object.entries(container.resources?.limits ?? {})) {
-        if (this.#plugins.has(resource)) {
+        if (this.#plugins.has(resource) && !isClaimedResource(pod, resource)) {
           await this.#allocate(pod, { container: container.name, resource, count: Number(amount) });
         }
       }

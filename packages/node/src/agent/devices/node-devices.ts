@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { Stored } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
+import { claimEntriesOf, EXTENDED_RESOURCES_ENTRY } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { CDI_FOLDERS, cdiVariables } from "./cdi-variables.js";
@@ -107,7 +108,7 @@ export class NodeDevices {
    */
   async prepare(pod: Stored<Pod>): Promise<void> {
     const { client } = this.#dependencies;
-    if (pod.spec?.resourceClaims?.length && !this.#isPrepared(pod)) {
+    if (claimEntriesOf(pod).length > 0 && !this.#isPrepared(pod)) {
       const { signal } = this.#closing;
       await this.#drivers.prepare(pod, await claimsWithDevices(pod, { client, signal }));
     }
@@ -168,14 +169,17 @@ export class NodeDevices {
     const entries = new Set(own.flatMap(({ users }) => users[uid] ?? []));
     return (
       own.every(({ isReady }) => isReady) &&
-      (pod.spec?.resourceClaims ?? []).every(({ name }) => entries.has(name))
+      claimEntriesOf(pod).every(({ name }) => entries.has(name))
     );
   }
 
   /** CDI ids of the devices that the container uses from the pod's claims. */
-  #claimedIds({ metadata: { uid = "" } }: Pod, { resources }: Container): readonly string[] {
+  #claimedIds({ metadata: { uid = "" }, status }: Pod, container: Container): readonly string[] {
     const prepared = [...this.#records.claims.values()];
-    return (resources?.claims ?? []).flatMap(({ name, request }) =>
+    const extended = (status?.extendedResourceClaimStatus?.requestMappings ?? [])
+      .filter(({ containerName }) => containerName === container.name)
+      .map(({ requestName }) => ({ name: EXTENDED_RESOURCES_ENTRY, request: requestName }));
+    return [...(container.resources?.claims ?? []), ...extended].flatMap(({ name, request }) =>
       prepared
         .filter(({ users }) => users[uid]?.includes(name))
         .flatMap(({ devices }) => devices)

@@ -4,6 +4,7 @@
  */
 import { type Stored, tolerates } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { isClaimedResource } from "@sagong/api/types";
 import {
   type CandidateNode,
   NodeInfo,
@@ -100,7 +101,7 @@ function checkOperatingSystem({ metadata, spec }: Pod, node: Node): Refusal | un
 }
 
 function checkResourceFit(
-  { requests }: PodInfo,
+  { pod, requests }: PodInfo,
   { allocatable, requested, podCount }: CandidateNode,
 ): Refusal | undefined {
   const amounts = [
@@ -115,6 +116,7 @@ function checkResourceFit(
     const capacity = allocatable[name];
     // Extended resources that this node does not count, such as devices, are checked elsewhere.
     if (capacity === undefined && isExtendedResource(name)) continue;
+    if (isClaimedResource(pod, name)) continue;
     if (amount === 0 || amount <= (capacity ?? 0) - used) continue;
     return {
       reason: `OutOf${name}`,

@@ -186,12 +186,13 @@ function statusPatch(present: PodStatus | undefined, own: PodStatus): unknown {
       !PASSING_CONDITIONS.includes(type) &&
       !conditions.some((condition) => condition.type === type),
   );
-  // A controller reports the pod's claims.
-  const { resourceClaimStatuses: claims } = present ?? {};
+  // A controller and the scheduler report the pod's claims.
+  const { resourceClaimStatuses: claims, extendedResourceClaimStatus } = present ?? {};
   const wanted = {
     ...own,
     conditions: [...conditions, ...foreign],
     ...(claims ? { resourceClaimStatuses: claims } : {}),
+    ...(extendedResourceClaimStatus ? { extendedResourceClaimStatus } : {}),
   };
   return mergePatchBetween(present ?? {}, wanted);
 }

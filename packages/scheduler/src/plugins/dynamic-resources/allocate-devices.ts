@@ -14,6 +14,7 @@ import type {
   DeviceAttribute,
   DeviceClass,
   DeviceConstraint,
+  DeviceTaintRule,
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
 import { allocationOf, type ChosenDevice } from "./allocation-result.js";
@@ -28,6 +29,7 @@ import {
 export interface DeviceInventory {
   readonly poolsOf: PoolsOfNode;
   readonly classOf: (name: string) => DeviceClass | undefined;
+  readonly taintRules?: readonly DeviceTaintRule[];
   /** Keys of the devices that are already allocated. */
   readonly taken: ReadonlySet<string>;
   /**
@@ -57,7 +59,7 @@ const MAX_DEVICES = 32;
 export function allocateDevices(
   claims: readonly ResourceClaim[],
   node: Stored<Node>,
-  { poolsOf, classOf, taken, budget }: DeviceInventory,
+  { poolsOf, classOf, taintRules = [], taken, budget }: DeviceInventory,
 ): Allocation {
   const pools = poolsOf(node);
   const offered = pools
@@ -69,7 +71,7 @@ export function allocateDevices(
   const chosen: (readonly ChosenDevice[])[] = [];
   const used = new Set<string>();
   // A selector that fails stops the pod. So selectors only see devices that the search could take.
-  const fits = memoizeFits();
+  const fits = memoizeFits(taintRules);
   let steps = 0;
   const step = (): void => {
     if (++steps > MAX_NODE_STEPS || --budget.steps < 0)
@@ -152,12 +154,14 @@ export function allocateDevices(
 }
 
 /** `satisfiesRequest` for one search, which asks about the same devices many times. */
-function memoizeFits(): typeof satisfiesRequest {
+function memoizeFits(
+  rules: readonly DeviceTaintRule[],
+): (device: OfferedDevice, wish: DeviceRequirement) => boolean {
   const known = new Map<DeviceRequirement, Map<OfferedDevice, boolean>>();
   return (device, wish) => {
     const verdicts = known.get(wish) ?? new Map<OfferedDevice, boolean>();
     known.set(wish, verdicts);
-    const verdict = verdicts.get(device) ?? satisfiesRequest(device, wish);
+    const verdict = verdicts.get(device) ?? satisfiesRequest(device, wish, rules);
     verdicts.set(device, verdict);
     return verdict;
   };

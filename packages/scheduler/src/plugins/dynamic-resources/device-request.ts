@@ -5,10 +5,12 @@ import type {
   Device,
   DeviceClass,
   DeviceSubRequest,
+  DeviceTaintRule,
   DeviceToleration,
   ExactDeviceRequest,
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
+import { taintsFromRules } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { OfferedDevice } from "./device-pools.js";
 
@@ -62,12 +64,16 @@ const known = new WeakMap<Device, Map<string, boolean>>();
  * Whether the device satisfies the request. Throws `ClaimError` if a condition cannot be evaluated.
  */
 export function satisfiesRequest(
-  { driver, device }: OfferedDevice,
+  { driver, pool, device }: OfferedDevice,
   wish: DeviceRequirement,
+  rules: readonly DeviceTaintRule[],
 ): boolean {
   // Devices that use shared counters are not supported.
   if (device.consumesCounters?.length) return false;
-  const closing = (device.taints ?? []).filter(({ effect }) => CLOSING.includes(effect));
+  const added = taintsFromRules(rules, { driver, pool, device: device.name });
+  const closing = [...(device.taints ?? []), ...added].filter(({ effect }) =>
+    CLOSING.includes(effect),
+  );
   const isOpen = closing.every((taint) => wish.tolerations.some((one) => matchesTaint(one, taint)));
   return (
     isOpen &&

@@ -6,7 +6,7 @@ import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { matchesTerm } from "@sagong/api/selectors";
-import { canBeReserved, claimsOfPod, isReservedFor } from "@sagong/api/types";
+import { canBeReserved, claimsOfPod, isClaimOwnedBy, isReservedFor } from "@sagong/api/types";
 import type { DeviceView } from "../../framework/cluster-view.js";
 import type { FilterPlugin, Refusal } from "../../framework/plugin.js";
 import {
@@ -17,15 +17,23 @@ import {
 } from "./allocate-devices.js";
 import { indexPoolsByNode } from "./device-pools.js";
 import { ClaimError, requestAlternativesOf } from "./device-request.js";
+import {
+  classOfResource,
+  type ExtendedClaim,
+  extendedClaimName,
+  extendedResourcesOf,
+  planExtendedClaim,
+} from "./extended-resources.js";
 
 const refusal = (reason: string): Refusal => ({ reasons: [reason], resolvable: false });
 const ELSEWHERE = refusal("resourceclaim not available on the node");
+const ABANDONED = refusal("resourceclaim of an earlier attempt is being deleted");
 
 export const dynamicResources: FilterPlugin = {
   name: "DynamicResources",
   helpedBy: ["node-added", "node-labels", "node-allocatable", "devices-changed"],
   rejects: ({ pod }, { devices }) => {
-    if (!usesClaims(pod)) return undefined;
+    if (!usesClaims(pod, devices)) return undefined;
     const found = claimsOf(pod, devices);
     if ("problem" in found) return found.problem;
     for (const claim of found.claims) {
@@ -35,14 +43,16 @@ export const dynamicResources: FilterPlugin = {
     return undefined;
   },
   filter: ({ pod }, { devices }) => {
-    if (!usesClaims(pod)) return undefined;
+    if (!usesClaims(pod, devices)) return undefined;
+    if (findAbandonedClaim(pod, devices)) return () => ABANDONED;
     const found = claimsOf(pod, devices);
     if ("problem" in found) return () => refusal(found.problem);
     const { claims } = found;
     const supply = deviceInventoryOf(devices);
     return ({ node }) => {
       if (!claims.every((claim) => isAllocationAccessible(claim, node))) return ELSEWHERE;
-      const allocation = allocate(claims, node, supply);
+      const extended = planExtendedClaim(pod, node, devices);
+      const allocation = allocate(claims.concat(extended?.claim ?? []), node, supply);
       if (allocation.kind === "invalid") return { ...refusal(allocation.reason), isFatal: true };
       return allocation.kind === "refused" ? refusal(allocation.reason) : undefined;
     };
@@ -53,6 +63,8 @@ export interface PlacedClaim {
   readonly claim: Stored<ResourceClaim>;
   /** New allocation. Undefined if the claim already has its devices. */
   readonly allocation: AllocationResult | undefined;
+  /** Set for the claim of extended resources, which the scheduler creates. */
+  readonly requestMappings?: ExtendedClaim["requestMappings"];
 }
 
 /**
@@ -66,12 +78,18 @@ export function allocateClaimsOnNode(
 ): readonly PlacedClaim[] | undefined {
   const found = claimsOf(pod, devices);
   if ("problem" in found) return undefined;
-  const allocation = allocate(found.claims, node, deviceInventoryOf(devices));
+  const extended = planExtendedClaim(pod, node, devices);
+  const all = found.claims.map((claim) => ({ claim })).concat(extended ?? []);
+  const allocation = allocate(
+    all.map(({ claim }) => claim),
+    node,
+    deviceInventoryOf(devices),
+  );
   if (allocation.kind !== "allocated") return undefined;
   const results = allocation.results.values();
-  return found.claims.map((claim) => ({
-    claim,
-    allocation: isAllocated(claim) ? undefined : results.next().value,
+  return all.map((one) => ({
+    ...one,
+    allocation: isAllocated(one.claim) ? undefined : results.next().value,
   }));
 }
 
@@ -89,8 +107,15 @@ export function findBlockingClaims(pod: Pod, devices: DeviceView): readonly Reso
   );
 }
 
-export function usesClaims({ spec }: Pod): boolean {
-  return (spec?.resourceClaims ?? []).length > 0;
+/** The claim of extended resources from an attempt that did not bind the pod. */
+export function findAbandonedClaim(pod: Pod, devices: DeviceView): ResourceClaim | undefined {
+  const claim = devices.claim(pod.metadata.namespace, extendedClaimName(pod));
+  return claim && isClaimOwnedBy(claim, pod) ? claim : undefined;
+}
+
+export function usesClaims(pod: Pod, devices: DeviceView): boolean {
+  if (pod.spec?.resourceClaims?.length || pod.status?.extendedResourceClaimStatus) return true;
+  return extendedResourcesOf(pod).some((name) => classOfResource(name, devices) !== undefined);
 }
 
 function claimsOf(
@@ -128,6 +153,7 @@ function deviceInventoryOf(devices: DeviceView): DeviceInventory {
   return {
     poolsOf: indexPoolsByNode(devices.slices()),
     classOf: (name) => devices.deviceClass(name),
+    taintRules: devices.taintRules(),
     taken: devices.taken(),
     budget: { steps: MAX_STEPS },
   };
