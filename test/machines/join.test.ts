@@ -100,6 +100,33 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     expect(await kubectl("exec web -- hostname")).toBe("web");
   });
 
+  it("gives its pods certificates, which neither the API server nor the node accepts", async () => {
+    const podCertificate = {
+      signerName: "sagong.dev/pod-identity",
+      keyType: "ECDSAP256",
+      credentialBundlePath: "own",
+    };
+    const clusterTrustBundle = { name: "sagong.dev:pod-identity:ca", path: "ca" };
+    const volumes = [
+      { name: "tls", projected: { sources: [{ podCertificate }, { clusterTrustBundle }] } },
+    ];
+    const command = ["sh", "-c", "cd $SAGONG_ROOT/tls; cat own ca"];
+    const containers = [
+      { name: "c", image: "host", command, volumeMounts: [{ name: "tls", mountPath: "/tls" }] },
+    ];
+    const spec = { nodeName: "b", restartPolicy: "Never", containers, volumes };
+    await kubectl(
+      "create -f -",
+      JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "tls" }, spec }),
+    );
+    await kubectl("wait '--for=jsonpath={.status.phase}=Succeeded' pod/tls --timeout=60s");
+    await kubectl(`logs tls > ${dir}/pod.pem`);
+    const curl = `curl -sS -m5 -o /dev/null -w '%{http_code}' --cacert ${dir}/a/pki/ca.crt --cert ${dir}/pod.pem`;
+    for (const url of [`https://${A}:6443/api`, "https://10.30.0.2:10250/pods"])
+      expect(await a.runOrThrow(`${curl} ${url}`)).toBe("401");
+    await kubectl("delete pod tls");
+  });
+
   it("serves the metrics of its service proxy to other machines", async () => {
     expect(await a.runOrThrow("curl -sS -m5 http://10.30.0.2:10249/metrics")).toContain(
       "kubeproxy_",

@@ -26,7 +26,11 @@ import type {
   Service,
   ServiceAccount,
 } from "./gen/core-v1.js";
-import type { CertificateSigningRequest } from "./gen/certificates-v1.js";
+import type {
+  CertificateSigningRequest,
+  ClusterTrustBundle,
+  PodCertificateRequest,
+} from "./gen/certificates-v1.js";
 import type { EndpointSlice } from "./gen/discovery-v1.js";
 import type { Gateway, GatewayClass, HTTPRoute, ReferenceGrant } from "./gen/gateway-v1.js";
 import type { Ingress, IngressClass, NetworkPolicy } from "./gen/networking-v1.js";
@@ -221,6 +225,15 @@ export const RUNTIME_CLASSES: Resource<RuntimeClass> = {
   ...namespacedResource("node.k8s.io", "runtimeclasses", "RuntimeClass"),
   namespaced: false,
 };
+export const CLUSTER_TRUST_BUNDLES: Resource<ClusterTrustBundle> = {
+  ...namespacedResource("certificates.k8s.io", "clustertrustbundles", "ClusterTrustBundle"),
+  namespaced: false,
+};
+export const POD_CERTIFICATE_REQUESTS: Resource<PodCertificateRequest> = namespacedResource(
+  "certificates.k8s.io",
+  "podcertificaterequests",
+  "PodCertificateRequest",
+);
 export const CERTIFICATE_SIGNING_REQUESTS: Resource<CertificateSigningRequest> = {
   ...namespacedResource(
     "certificates.k8s.io",

@@ -1,4 +1,6 @@
+import { generateKeyPairSync, sign } from "node:crypto";
 import { servedKinds } from "@sagong/api";
+import { GO_AUTHORITY, POD_REQUEST } from "@sagong/fixtures/pod-certificates";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture } from "./fixture.js";
 
@@ -59,11 +61,27 @@ describe("beta versions", () => {
     expect(at(stable, "spec.devices")).toEqual([{ name: "gpu-0", attributes }]);
   });
 
-  it("share one stored object with the other versions if the kind has no stable version", async () => {
+  it("keep the older key fields of a pod certificate request", async () => {
+    const path = "/apis/certificates.k8s.io/v1beta1/namespaces/default/podcertificaterequests";
+    const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+    const key = {
+      pkixPublicKey: publicKey.export({ type: "spki", format: "der" }).toString("base64"),
+      proofOfPossession: sign("sha256", Buffer.from("1"), privateKey).toString("base64"),
+    };
+    const create = (podUID: string) =>
+      send("POST", path, {
+        metadata: { name: "old" },
+        spec: { ...POD_REQUEST, ...key, podUID, stubPKCS10Request: undefined },
+      });
+    expect(at((await create("2")).json(), "message")).toContain("proof-of-possession");
+    expect((await create("1")).json()).toMatchObject({ spec: key });
+  });
+
+  it("share one stored object with the other versions", async () => {
     const of = (version: string) => `/apis/certificates.k8s.io/${version}/clustertrustbundles`;
-    const spec = { trustBundle: "-----BEGIN CERTIFICATE-----" };
+    const spec = { trustBundle: GO_AUTHORITY };
     const made = await send("POST", of("v1alpha1"), { metadata: { name: "roots" }, spec });
-    expect(made.headers["warning"]).toContain("clustertrustbundles.certificates.k8s.io are stored");
+    expect(made.status).toBe(201);
     expect((await send("GET", `${of("v1beta1")}/roots`)).json()).toMatchObject({
       apiVersion: "certificates.k8s.io/v1beta1",
       spec,

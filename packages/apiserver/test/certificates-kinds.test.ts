@@ -1,3 +1,5 @@
+import { GO_AUTHORITY, POD_REQUEST } from "@sagong/fixtures/pod-certificates";
+import { testAuthority } from "@sagong/rpc/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.js";
 import { testKinds } from "./kind-cases.js";
@@ -72,6 +74,35 @@ testKinds([
       ],
     ],
     status: { certificate: CERTIFICATE },
+  },
+  {
+    path: "/apis/certificates.k8s.io/v1/clustertrustbundles",
+    name: "example.com:a:1",
+    object: { spec: { signerName: "example.com/a", trustBundle: GO_AUTHORITY } },
+    row: ["example.com/a"],
+    refused: [
+      [{ spec: { signerName: "example.com/b" } }, "must be named with prefix example.com:b:"],
+      [{ spec: { signerName: null } }, 'must not have ":" in its name'],
+      [{ spec: { trustBundle: "hello" } }, "at least one trust anchor must be provided"],
+      [{ spec: { trustBundle: TEXT } }, "entry 0 has bad block type: CERTIFICATE REQUEST"],
+      [{ spec: { trustBundle: TEXT.replaceAll(" REQUEST", "") } }, "does not parse as X.509"],
+      [{ spec: { trustBundle: testAuthority().issue({}).cert } }, "does not have the CA bit set"],
+      [{ spec: { trustBundle: GO_AUTHORITY.repeat(2) } }, "duplicate trust anchor (indices [0 1])"],
+    ],
+    fixed: [[{ spec: { signerName: "example.com/b" } }, "field is immutable"]],
+  },
+  {
+    path: "/apis/certificates.k8s.io/v1/namespaces/default/podcertificaterequests",
+    object: { spec: { ...POD_REQUEST } },
+    filled: { spec: { maxExpirationSeconds: 86_400 } },
+    row: ["web", "default", "a", "example.com/signer", "Pending", "<none>"],
+    refused: [
+      [{ spec: { podUID: "" } }, 'spec.podUID: Invalid value: "": must not be empty'],
+      [{ spec: { maxExpirationSeconds: 5 } }, "must be in the range [3600, 7862400]"],
+      [{ spec: { stubPKCS10Request: REQUEST } }, "must be a valid PKCS#10 CSR"],
+      [{ spec: { unverifiedUserAnnotations: { a: "b" } } }, "must be a domain-prefixed key"],
+    ],
+    fixed: [[{ spec: { podName: "other" } }, "field is immutable"]],
   },
 ]);
 

@@ -4,6 +4,7 @@
  */
 import type { KeyObject } from "node:crypto";
 import {
+  CLUSTER_TRUST_BUNDLES,
   DEVICE_TAINT_RULES,
   GATEWAY_CLASSES,
   GATEWAYS,
@@ -11,6 +12,7 @@ import {
   INGRESS_CLASSES,
   INGRESSES,
   isServed,
+  POD_CERTIFICATE_REQUESTS,
   type Resource,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
@@ -19,8 +21,10 @@ import {
 } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
 import { SERVICE_CIDRS, STORAGE_VERSION_MIGRATIONS } from "@sagong/api/kinds";
+import { POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
 import type { NodeClient } from "@sagong/client/agent";
 import type { Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
+import { deriveAuthority } from "@sagong/client/pki";
 import { AcmeStarter } from "./acme/starter.js";
 import { AttachDetachController } from "./attach-detach/reconciler.js";
 import { BootstrapSigner } from "./bootstrap-signer/reconciler.js";
@@ -56,6 +60,8 @@ import type { NodeRangeSettings } from "./node-ipam/node-ranges.js";
 import { NodeIpamController } from "./node-ipam/reconciler.js";
 import { NodeLifecycleController, type NodeLifecycleOptions } from "./node-lifecycle/reconciler.js";
 import { PersistentVolumeController } from "./persistent-volume/reconciler.js";
+import { PodCertificateCleaner } from "./pod-certificate-cleaner/reconciler.js";
+import { PodCertificateSigner } from "./pod-certificate-signing/reconciler.js";
 import { PodGarbageCollector } from "./pod-gc/reconciler.js";
 import { ReplicaSetController } from "./replica-set/reconciler.js";
 import { ReplicationManager } from "./replication-controller/reconciler.js";
@@ -69,6 +75,7 @@ import { StatefulSetController } from "./stateful-set/reconciler.js";
 import { StorageVersionMigrator } from "./storage-version-migration/reconciler.js";
 import type { TokenSecretDependencies } from "./token-secret/plan.js";
 import { TokenSecretController } from "./token-secret/reconciler.js";
+import { TrustBundlePublisher } from "./trust-bundle-publisher/reconciler.js";
 import { TtlAfterFinishedController } from "./ttl-after-finished/reconciler.js";
 import { PolicyStatusController } from "./validating-admission-policy-status/reconciler.js";
 import { VolumeSnapshotController } from "./volume-snapshot/reconciler.js";
@@ -211,6 +218,9 @@ export function deferredControllers(
       .map((served) => new StorageVersionMigrator(context, served)),
     ...(serves(SERVICE_CIDRS) ? [new ServiceCidrController(context)] : []),
     ...identityControllers(settings, context),
+    ...(serves(CLUSTER_TRUST_BUNDLES, POD_CERTIFICATE_REQUESTS)
+      ? podCertificateControllers(settings, context)
+      : []),
     ...(settings.ordersCertificates && serves(INGRESSES, INGRESS_CLASSES)
       ? [new AcmeStarter(context, { hasGateways: serves(GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES) })]
       : []),
@@ -247,5 +257,32 @@ function identityControllers(
     new PolicyStatusController(context),
     new BootstrapSigner(context),
     new BootstrapTokenCleaner(context),
+  ];
+}
+
+/** Controllers for pod certificates and trust bundles. */
+export function podCertificateControllers(
+  { rootCa, signing }: ControllerSettings,
+  context: ControllerContext,
+): readonly Controller[] {
+  const controllers = [
+    new PodCertificateCleaner(context),
+    new TrustBundlePublisher(context, {
+      account: "kube-apiserver-serving-clustertrustbundle-publisher",
+      signerName: "kubernetes.io/kube-apiserver-serving",
+      read: () => rootCa?.(),
+    }),
+  ];
+  if (!signing) return controllers;
+  const authority = () => deriveAuthority(signing.authority(), POD_IDENTITY_SIGNER);
+  return [
+    ...controllers,
+    new PodCertificateSigner(context, authority),
+    new TrustBundlePublisher(context, {
+      account: "pod-identity-signer",
+      signerName: POD_IDENTITY_SIGNER,
+      suffix: "ca",
+      read: () => authority().pem,
+    }),
   ];
 }

@@ -31,6 +31,8 @@ backup-folders | Node | you | folders that may hold backups, separated by commas
 without-sidecars | CSIDriver | you | [drivers without sidecars](extensions.md#storage-drivers-without-sidecars)
 local | provisioner of a StorageClass | you | volumes in a node's folder
 ingress | controller of an IngressClass or GatewayClass | you | the built-in ingress
+pod-identity | signer of a pod certificate | you | the built-in signer for [mutual TLS](../operate/pod-certificates.md)
+services | userAnnotations of a pod certificate | you | Services whose DNS names the certificate gets
 Healthy | condition of a pod | node | result of the health check
 BackedUp | condition of a claim | node | result of the last backup
 network-policy | label of a pod | import | selects pods for a Compose network's policy

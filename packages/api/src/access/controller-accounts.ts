@@ -1,7 +1,8 @@
 /**
  * The controllers' service accounts in kube-system. The names match those that
  * kube-controller-manager uses with --use-service-account-credentials. `acme-controller`,
- * `config-restart-controller` and `start-order-controller` exist only in Sagong. Pure.
+ * `config-restart-controller`, `pod-identity-signer` and `start-order-controller` exist only in
+ * Sagong. Pure.
  */
 export const CONTROLLER_ACCOUNTS = [
   "acme-controller",
@@ -22,10 +23,13 @@ export const CONTROLLER_ACCOUNTS = [
   "generic-garbage-collector",
   "horizontal-pod-autoscaler",
   "job-controller",
+  "kube-apiserver-serving-clustertrustbundle-publisher",
   "namespace-controller",
   "node-controller",
   "persistent-volume-binder",
   "pod-garbage-collector",
+  "pod-identity-signer",
+  "podcertificaterequestcleaner",
   "replicaset-controller",
   "replication-controller",
   "resource-claim-controller",

@@ -232,3 +232,4 @@ export {
 } from "./pod-tunnels.js";
 export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.js";
 export { ALL_PORTS, allPortsError, NAMES_SERVICE, PLACEHOLDER_PORT } from "./stable-address.js";
+export { CERTIFIED_SERVICES, POD_IDENTITY_SIGNER } from "./pod-identity.js";

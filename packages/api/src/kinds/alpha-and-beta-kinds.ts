@@ -6,6 +6,8 @@
 import type { KubeObject, Resource } from "../resource.js";
 import { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.js";
 import { MUTATING_ADMISSION_POLICY } from "./admissionregistration/mutating-admission-policy.js";
+import { CLUSTER_TRUST_BUNDLE } from "./certificates/cluster-trust-bundle.js";
+import { POD_CERTIFICATE_REQUEST } from "./certificates/pod-certificate-request.js";
 import { AGE, NAME } from "./columns.js";
 import type { KindDefinition } from "./kind-definition.js";
 import { IP_ADDRESS } from "./networking/ip-address.js";
@@ -41,20 +43,6 @@ interface StoredKind {
 }
 
 const STORED: readonly StoredKind[] = [
-  {
-    group: "certificates.k8s.io",
-    resource: "clustertrustbundles",
-    kind: "ClusterTrustBundle",
-    versions: ["v1beta1", "v1alpha1"],
-  },
-  {
-    group: "certificates.k8s.io",
-    resource: "podcertificaterequests",
-    kind: "PodCertificateRequest",
-    namespaced: true,
-    hasStatus: true,
-    versions: ["v1beta1"],
-  },
   {
     group: "coordination.k8s.io",
     resource: "leasecandidates",
@@ -139,6 +127,13 @@ export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [
     deprecation: deprecationWarning(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", 35),
   }),
   additionalVersionOf(STORAGE_VERSION_MIGRATION, "v1beta1"),
+  additionalVersionOf(CLUSTER_TRUST_BUNDLE, "v1beta1", {
+    deprecation: replacementWarning(CLUSTER_TRUST_BUNDLE, "v1beta1", 37),
+  }),
+  additionalVersionOf(CLUSTER_TRUST_BUNDLE, "v1alpha1"),
+  additionalVersionOf(POD_CERTIFICATE_REQUEST, "v1beta1", {
+    deprecation: replacementWarning(POD_CERTIFICATE_REQUEST, "v1beta1", 37),
+  }),
   additionalVersionOf(IP_ADDRESS, "v1beta1", {
     deprecation: replacementWarning(IP_ADDRESS, "v1beta1", 34),
   }),

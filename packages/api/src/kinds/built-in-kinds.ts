@@ -25,6 +25,8 @@ import {
   SELF_SUBJECT_RULES_REVIEW,
 } from "./authorization/self-subject-reviews.js";
 import { CERTIFICATE_SIGNING_REQUEST } from "./certificates/certificate-signing-request.js";
+import { CLUSTER_TRUST_BUNDLE } from "./certificates/cluster-trust-bundle.js";
+import { POD_CERTIFICATE_REQUEST } from "./certificates/pod-certificate-request.js";
 import {
   HORIZONTAL_POD_AUTOSCALER,
   HORIZONTAL_POD_AUTOSCALER_V1,
@@ -144,6 +146,8 @@ export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = 
   VALIDATING_ADMISSION_POLICY_BINDING,
   VALIDATING_WEBHOOK_CONFIGURATION,
   CERTIFICATE_SIGNING_REQUEST,
+  CLUSTER_TRUST_BUNDLE,
+  POD_CERTIFICATE_REQUEST,
   FLOW_SCHEMA,
   PRIORITY_LEVEL_CONFIGURATION,
   RUNTIME_CLASS,

@@ -26,6 +26,7 @@ export {
 export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
 export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
 export { localVolume } from "./local-volume.js";
+export { POD_CERTIFICATE_SECONDS, trustBundlePrefix } from "./signers.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
 export { taintsFromRules } from "./device-taints.js";
 export { normalizeZeroValues } from "./normalize-zero-values.js";

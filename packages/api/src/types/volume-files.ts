@@ -26,6 +26,13 @@ import {
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkLabelSelector } from "../validation/label-selector.js";
 import { checkFileField, checkFileResource } from "./downward-api.js";
+import {
+  checkSignerName,
+  checkUserAnnotations,
+  maxCertificateSeconds,
+  POD_CERTIFICATE_SECONDS,
+  trustBundleNameErrors,
+} from "./signers.js";
 
 const MODE: Check<number> = (mode, at, errors) => {
   if (mode < 0 || mode > 0o777)
@@ -103,6 +110,12 @@ const BUNDLE: Check<ClusterTrustBundleProjection> = combineChecks(
     }
   },
   checkFields<ClusterTrustBundleProjection>({
+    name: (name, at, errors) => {
+      const signer = name.split(":").slice(0, -1).join("/");
+      for (const why of trustBundleNameErrors(name, signer))
+        errors.invalid(at, name, `not a valid clustertrustbundlename: ${why}`);
+    },
+    signerName: checkSignerName,
     labelSelector: checkLabelSelector,
     path: required(PATH),
   }),
@@ -112,12 +125,23 @@ const CERTIFICATE_PATHS = ["credentialBundlePath", "keyPath", "certificateChainP
 
 const CERTIFICATE: Check<PodCertificateProjection> = combineChecks(
   checkFields<PodCertificateProjection>({
-    signerName: required(),
-    keyType: oneOf("RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"),
+    signerName: required(checkSignerName),
+    userAnnotations: checkUserAnnotations,
+    keyType: required(
+      oneOf("RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"),
+    ),
     credentialBundlePath: PATH,
     keyPath: PATH,
     certificateChainPath: PATH,
   }),
+  ({ signerName, maxExpirationSeconds: seconds }, at, errors) => {
+    const { min } = POD_CERTIFICATE_SECONDS;
+    const max = maxCertificateSeconds(signerName);
+    if (seconds === undefined || (seconds >= min && seconds <= max)) return;
+    const bound = seconds < min ? `>= ${min}` : `<= ${max}`;
+    const why = `if provided, maxExpirationSeconds must be ${bound}`;
+    errors.invalid(`${at}.maxExpirationSeconds`, seconds, why);
+  },
   (certificate, at, errors) => {
     if (CERTIFICATE_PATHS.some((name) => certificate[name])) return;
     const why = "specify at least one of credentialBundlePath, keyPath, and certificateChainPath";

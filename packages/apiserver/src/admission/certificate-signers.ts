@@ -8,6 +8,7 @@ import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1"
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 import { isAuthorized } from "./check-authorization.js";
+import { withoutGcFields } from "./role-escalation.js";
 
 const REQUESTS = ["certificatesigningrequests.certificates.k8s.io"];
 
@@ -48,7 +49,10 @@ export const CLUSTER_TRUST_BUNDLE_ATTEST: AdmissionPlugin = {
   operations: ["create", "update"],
   resources: ["clustertrustbundles.certificates.k8s.io"],
   validate: async (request, reader) => {
-    const signer = signerOf(request.object);
+    const { object, before } = request;
+    // The garbage collector may remove owners and finalizers.
+    if (before && equalTrees(withoutGcFields(object), withoutGcFields(before))) return;
+    const signer = signerOf(object);
     if (signer === "" || (await mayUseSigner(request, { verb: "attest", signer }, reader))) return;
     const why = `user not permitted to attest for signerName ${JSON.stringify(signer)}`;
     throw admissionForbidden(request, why);
@@ -68,7 +72,7 @@ interface SignerUse {
  * Whether the user has permission for this signer, or for all signers in its domain
  * (`kubernetes.io/*`).
  */
-async function mayUseSigner(
+export async function mayUseSigner(
   { context: { user } }: AdmissionRequest,
   { verb, signer }: SignerUse,
   { authorizer }: AdmissionReader,

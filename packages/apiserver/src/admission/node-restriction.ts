@@ -3,12 +3,15 @@
  * a node can neither impersonate another one nor attract pods (k8s.io/kubernetes
  * plugin/pkg/admission/noderestriction). Changes nothing.
  */
-import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import { type KubeObject, NODES, PODS, qualifiedResource, SERVICE_ACCOUNTS } from "@sagong/api";
 import { nodeNameOf } from "@sagong/api/access";
 import { equalTrees } from "@sagong/api/codec";
 import { BACKUP } from "@sagong/api/extensions";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
-import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
+import type {
+  CertificateSigningRequest,
+  PodCertificateRequest,
+} from "@sagong/api/gen/certificates-v1";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
 import { MIRROR_ANNOTATION } from "@sagong/api/types";
@@ -56,6 +59,7 @@ const RULES: Readonly<Record<string, Rule>> = {
       ? undefined
       : `can only ${operation} ResourceSlice with the same NodeName as the requesting node`,
   "certificatesigningrequests.certificates.k8s.io": requestError,
+  "podcertificaterequests.certificates.k8s.io": podCertificateError,
 };
 
 export const NODE_RESTRICTION: AdmissionPlugin = {
@@ -256,4 +260,37 @@ function requestError(node: string, request: AdmissionRequest): Refusal {
   if (!NODE_SIGNERS.includes(signerName)) return undefined;
   if (parseRequestIfValid(request, text)?.commonName === `system:node:${node}`) return undefined;
   return `can only create a node CSR with CN=system:node:${node}`;
+}
+
+/** Signers rely on this check: the request must describe a pod of the requesting node. */
+async function podCertificateError(
+  node: string,
+  { operation, object }: AdmissionRequest,
+  reader: AdmissionReader,
+): Promise<Refusal> {
+  if (operation !== "create") return `unexpected operation ${operation.toUpperCase()}`;
+  const { spec } = object as PodCertificateRequest;
+  const { namespace } = object.metadata;
+  if (spec.nodeName !== node)
+    return `PodCertificateRequest.Spec.NodeName=${JSON.stringify(spec.nodeName)}, which is not the requesting node "${node}"`;
+  const pod = await reader.read(PODS, { namespace, name: spec.podName ?? "" });
+  const which = `pod ${JSON.stringify(`${namespace}/${spec.podName}`)}`;
+  if (pod?.spec?.nodeName !== node)
+    return `${which} is not running on node "${node}" named in the PodCertificateRequest`;
+  if (pod.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined)
+    return `${which} is a mirror pod`;
+  const { serviceAccountName: name = "" } = pod.spec;
+  const account = await reader.read(SERVICE_ACCOUNTS, { namespace, name });
+  const self = await reader.read(NODES, { name: node });
+  const facts = [
+    ["podUID", pod.metadata.uid],
+    ["serviceAccountName", name],
+    ["serviceAccountUID", account?.metadata.uid],
+    ["nodeUID", self?.metadata.uid],
+  ] as const;
+  const [field, expected = ""] = facts.find(([one, value]) => spec[one] !== value) ?? [];
+  return (
+    field &&
+    `PodCertificateRequest for ${which} has spec.${field} ${JSON.stringify(spec[field])}, expected "${expected}"`
+  );
 }

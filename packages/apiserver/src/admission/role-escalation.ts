@@ -86,7 +86,7 @@ function skipsEscalationCheck({ context, object, before }: AdmissionRequest): bo
   return before !== undefined && equalTrees(withoutGcFields(object), withoutGcFields(before));
 }
 
-function withoutGcFields({ metadata, ...rest }: KubeObject): unknown {
+export function withoutGcFields({ metadata, ...rest }: KubeObject): unknown {
   const { finalizers: _f, managedFields: _m, ownerReferences: _o, ...kept } = metadata;
   return { ...rest, metadata: { ...kept, resourceVersion: undefined } };
 }

@@ -15,6 +15,7 @@ import {
   type KubeObject,
   type ObjectKey,
   PERSISTENT_VOLUMES,
+  POD_CERTIFICATE_REQUESTS,
   PODS,
   type Resource,
   RESOURCE_SLICES,
@@ -129,6 +130,9 @@ export class AccessControl {
         follow(PERSISTENT_VOLUMES, (key, volume) => graph.setVolume(key, volume)),
         follow(VOLUME_ATTACHMENTS, (key, attachment) =>
           graph.setOwner("volumeattachments", key, attachment?.spec.nodeName),
+        ),
+        follow(POD_CERTIFICATE_REQUESTS, (key, request) =>
+          graph.setOwner("podcertificaterequests", key, request?.spec.nodeName),
         ),
         follow(RESOURCE_SLICES, (key, slice) =>
           graph.setOwner("resourceslices", key, slice?.spec.nodeName),

@@ -1,4 +1,4 @@
 /** Local copies of resources. */
-export { Informer } from "./informer.js";
+export { Informer, type InformerDependencies } from "./informer.js";
 export type { IndexDefinition } from "./object-index.js";
 export type { Projection } from "./informer.js";

@@ -111,7 +111,7 @@ export function validityOf(days: number, clock: Clock, before?: X509Certificate)
   return { notBeforeMs: nowMs - DAY_MS, notAfterMs: Math.max(nowMs + days * DAY_MS, leastMs) };
 }
 
-function signAuthority(issuer: Issuer, publicKey: KeyObject, validity: Validity): Authority {
+export function signAuthority(issuer: Issuer, publicKey: KeyObject, validity: Validity): Authority {
   const pem = writeCertificate(
     {
       subject: issuer.name,

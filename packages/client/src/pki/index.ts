@@ -17,6 +17,7 @@ export {
   type CertificateRequest,
   readCertificateRequest,
 } from "./certificate-request.js";
+export { deriveAuthority } from "./derive-authority.js";
 export { followCertificate } from "./follow-certificate.js";
 export {
   type NamedUid,
@@ -34,6 +35,7 @@ export {
 } from "./kubeconfig-file.js";
 export { listCertificates, type ListedCertificate } from "./list-certificates.js";
 export { openServiceAccountKey } from "./open-sa-key.js";
+export { normalizeCertificates, parseCertificate, type PemBlock, pemBlocks } from "./pem-blocks.js";
 export {
   type ClusterPki,
   FRONT_PROXY_NAME,
@@ -58,4 +60,4 @@ export {
 } from "./service-account-keys.js";
 export { readSharedKeys, type SharedKeys, writeSharedKeys } from "./shared-keys.js";
 export { signCertificateRequest } from "./sign-certificate-request.js";
-export { writeCertificateRequest } from "./write-certificate-request.js";
+export { encodeCertificateRequest, writeCertificateRequest } from "./write-certificate-request.js";

@@ -1,4 +1,4 @@
-/** Creates a certificate request (PKCS #10, RFC 2986), signed with its own ECDSA key. */
+/** Creates a certificate request (PKCS #10, RFC 2986), signed with its own key. */
 import { createPublicKey, type KeyObject, sign } from "node:crypto";
 import {
   ASN1EncodableSet,
@@ -14,6 +14,7 @@ import {
   oid,
   pemText,
   sequence,
+  signatureSchemeOf,
   type Subject,
   SUBJECT_ALTERNATIVES,
   encodeTagged,
@@ -29,13 +30,17 @@ export interface RequestContent {
 }
 
 const VERSION_1 = 0n;
-const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
 
 /** Returns the request in PEM format. */
-export function writeCertificateRequest(
+export function writeCertificateRequest(content: RequestContent, privateKey: KeyObject): string {
+  return pemText("CERTIFICATE REQUEST", encodeCertificateRequest(content, privateKey));
+}
+
+/** Returns the request in DER format. */
+export function encodeCertificateRequest(
   { subject, names = [], addresses }: RequestContent,
   privateKey: KeyObject,
-): string {
+): Uint8Array {
   const publicKey = createPublicKey(privateKey).export({ type: "spki", format: "der" });
   const alternatives = alternativeNames(names, addresses);
   const encoded = encodeASN1(sequence(...alternatives));
@@ -47,9 +52,7 @@ export function writeCertificateRequest(
     parseASN1NoLeftoverBytes(publicKey),
     encodeTagged(0, alternatives.length === 0 ? new Uint8Array() : encodeASN1(attribute)),
   );
-  const signature = sign("sha256", encodeASN1(content), privateKey);
-  return pemText(
-    "CERTIFICATE REQUEST",
-    encodeASN1(sequence(content, ECDSA_WITH_SHA256, encodeBitString(signature))),
-  );
+  const { algorithm, hash } = signatureSchemeOf(privateKey);
+  const signature = sign(hash, encodeASN1(content), privateKey);
+  return encodeASN1(sequence(content, algorithm, encodeBitString(signature)));
 }

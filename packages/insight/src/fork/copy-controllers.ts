@@ -14,6 +14,7 @@ import {
 import { deferredControllers, immediateControllers } from "@sagong/controllers";
 
 const CALLS_DRIVERS = "it calls storage drivers; SimulatedProvisioner creates the volumes";
+const MOUNTS_NOTHING = "simulated nodes mount no certificates";
 
 /** Controllers that run in a cluster but never in a fork, with the reasons. */
 export const LEFT_OUT_CONTROLLERS: Readonly<Record<string, string>> = {
@@ -23,7 +24,11 @@ export const LEFT_OUT_CONTROLLERS: Readonly<Record<string, string>> = {
   "csi-provisioner": CALLS_DRIVERS,
   "csi-resizer": CALLS_DRIVERS,
   "csi-snapshotter": CALLS_DRIVERS,
+  "kube-apiserver-serving-clustertrustbundle-publisher": MOUNTS_NOTHING,
   "node-ipam-controller": "its address ranges are flags of the controller manager",
+  "pod-identity-clustertrustbundle-publisher": MOUNTS_NOTHING,
+  "pod-identity-signer": MOUNTS_NOTHING,
+  "podcertificaterequest-cleaner": MOUNTS_NOTHING,
   "service-lb-controller": "its pool is a flag; AssumedAddresses gives out the addresses",
   "serviceaccount-token": "it needs the cluster's private key",
   "validatingadmissionpolicy-status": "it only writes warnings, and loads code from the disk",

@@ -186,7 +186,7 @@ class Agent implements NodeAgent {
       reportSlowWait(work, clock, (waitedMs) =>
         logger.warn("shutdown is still waiting", { step, waitedMs }),
       );
-    const informers = [parts.assignedPods, parts.services, parts.nodes];
+    const informers = [parts.assignedPods, parts.services, parts.nodes, parts.trustBundles];
     await waitFor("informers", Promise.all(informers.map((one) => one.close())));
     await waitFor("backups", parts.backups.close());
     await waitFor("storage", parts.storage.close());

@@ -17,6 +17,7 @@ import { ProbeMetrics } from "./pod/probes/probe-metrics.js";
 import type { NodePods } from "./pods/node-pods.js";
 import { StatusManager } from "./pods/status-manager.js";
 import { TokenManager } from "./pods/token-manager.js";
+import { TrustBundles } from "./pods/trust-bundles.js";
 import { EVICTION_DEFAULTS, EvictionManager } from "./pressure/eviction-manager.js";
 import { readSignals } from "./pressure/node-pressure.js";
 import { SentImages } from "./sent-images/sent-images.js";
@@ -33,6 +34,7 @@ export interface AgentParts {
   readonly nodes: Informer<Node>;
   readonly statuses: StatusManager;
   readonly tokens: TokenManager;
+  readonly trustBundles: TrustBundles;
   readonly imageAccess: ImageAccess;
   readonly images: NodeImages;
   readonly sentImages: SentImages;
@@ -81,6 +83,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     nodes,
     statuses: new StatusManager(dependencies),
     tokens: new TokenManager(dependencies),
+    trustBundles: new TrustBundles(dependencies),
     imageAccess,
     images: new NodeImages({ ...dependencies, imageAccess, volumeImages: storage.images, isKept }),
     sentImages,

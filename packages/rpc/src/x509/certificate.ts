@@ -52,6 +52,7 @@ export interface CertificateContent {
   readonly names: readonly string[];
   /** IPv4 and IPv6 addresses. */
   readonly addresses: readonly string[];
+  readonly uris?: readonly string[];
   /** Additional names, each a GeneralName. */
   readonly alternatives?: readonly ASN1Value[] | undefined;
 }
@@ -78,8 +79,7 @@ export interface Issuer {
 /** Creates a certificate in PEM format. */
 export function writeCertificate(content: CertificateContent, issuer: Issuer): string {
   const { subject, publicKey, notBeforeMs, notAfterMs } = content;
-  const algorithm =
-    issuer.privateKey.asymmetricKeyType === "rsa" ? RSA_WITH_SHA256 : ECDSA_WITH_SHA256;
+  const { algorithm, hash } = signatureSchemeOf(issuer.privateKey);
   const signed = sequence(
     encodeTagged(0, encodeASN1(new ASN1Integer(VERSION_3))),
     new ASN1Integer(serialNumber()),
@@ -90,11 +90,20 @@ export function writeCertificate(content: CertificateContent, issuer: Issuer): s
     parseASN1NoLeftoverBytes(publicKey.export({ type: "spki", format: "der" })),
     encodeTagged(EXTENSIONS, encodeASN1(sequence(...extensions(content, issuer)))),
   );
-  const signature = sign("sha256", encodeASN1(signed), issuer.privateKey);
+  const signature = sign(hash, encodeASN1(signed), issuer.privateKey);
   return pemText(
     "CERTIFICATE",
     encodeASN1(sequence(signed, algorithm, encodeBitString(signature))),
   );
+}
+
+/** The signature algorithm for an RSA, Ed25519 or ECDSA key, and the hash to pass to `sign()`. */
+export function signatureSchemeOf({ asymmetricKeyType: type }: KeyObject): {
+  readonly algorithm: ASN1Encodable;
+  readonly hash: string | null;
+} {
+  if (type === "ed25519") return { algorithm: ED25519, hash: null };
+  return { algorithm: type === "rsa" ? RSA_WITH_SHA256 : ECDSA_WITH_SHA256, hash: "sha256" };
 }
 
 /** Encodes a subject in DER format. */
@@ -173,9 +182,12 @@ function serialNumber(): bigint {
 }
 
 function extensions(content: CertificateContent, issuer: Issuer): ASN1Encodable[] {
-  const { isAuthority, publicKey, names, addresses } = content;
+  const { isAuthority, publicKey, names, addresses, uris } = content;
   const { bits: used, purposes } = content.usages ?? (isAuthority ? AUTHORITY_USAGES : LEAF_USAGES);
-  const alternatives = [...(content.alternatives ?? []), ...alternativeNames(names, addresses)];
+  const alternatives = [
+    ...(content.alternatives ?? []),
+    ...alternativeNames(names, addresses, uris),
+  ];
   // Strict clients (Python from 3.13 on) require both identifiers.
   return [
     extension(SUBJECT_KEY_ID, new ASN1OctetString(content.keyId ?? keyIdentifier(publicKey))),
@@ -200,6 +212,7 @@ function extension(id: string, value: ASN1Encodable, isCritical = false): ASN1En
 }
 
 const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
+const ED25519 = sequence(oid("1.3.101.112"));
 const RSA_WITH_SHA256 = sequence(oid("1.2.840.113549.1.1.11"), new ASN1Null());
 /** Bit 0 allows digital signatures, and bit 5 allows signing certificates. */
 const AUTHORITY_USAGES: KeyUsages = { bits: [0, 5], purposes: [] };

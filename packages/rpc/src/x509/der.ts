@@ -75,9 +75,11 @@ export function pemText(label: string, der: Uint8Array): string {
 export function alternativeNames(
   names: readonly string[],
   addresses: readonly string[],
+  uris: readonly string[] = [],
 ): readonly ASN1Encodable[] {
   return [
     ...names.map((name) => encodeTagged(2, Buffer.from(name, "ascii"), ASN1Form.Primitive)),
+    ...uris.map((uri) => encodeTagged(6, Buffer.from(uri, "ascii"), ASN1Form.Primitive)),
     ...addresses.map((address) => encodeTagged(7, addressBytes(address), ASN1Form.Primitive)),
   ];
 }

@@ -5,6 +5,7 @@ export {
   keyIdentifier,
   type KeyUsages,
   renewalIdOf,
+  signatureSchemeOf,
   type Subject,
   subjectKeyId,
   subjectName,

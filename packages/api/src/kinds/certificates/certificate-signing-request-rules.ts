@@ -6,8 +6,8 @@ import type {
   CertificateSigningRequestCondition,
 } from "../../gen/certificates-v1.js";
 import { findBy } from "../../list-search.js";
-import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
+import { checkSignerName } from "../../types/signers.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 const USAGES = [
@@ -53,7 +53,11 @@ export function validateRequest(
     if (!USAGES.includes(usage)) errors.notSupported(`spec.usages[${i}]`, usage, USAGES);
     if (usages.indexOf(usage) < i) errors.duplicate(`spec.usages[${i}]`, usage);
   }
-  validateSigner(signerName, errors);
+  checkSignerName(signerName, "spec.signerName", errors);
+  if (signerName === LEGACY_SIGNER) {
+    const why = "the legacy signerName is not allowed via this API version";
+    errors.invalid("spec.signerName", signerName, why);
+  }
   if (seconds !== undefined && seconds < MIN_SECONDS) {
     const why = "may not specify a duration less than 600 seconds (10 minutes)";
     errors.invalid("spec.expirationSeconds", seconds, why);
@@ -69,32 +73,6 @@ export function pemBlock(bytes: string, type: string): string | undefined {
   const [, content] = text.split(`-----BEGIN ${type}-----`);
   const [block, end] = content?.split(`-----END ${type}-----`) ?? [];
   return end === undefined ? undefined : block?.replaceAll(/\s/g, "");
-}
-
-/** Checks a signer's name, for example `example.com/signer`. */
-function validateSigner(signer: string, errors: FieldErrors): void {
-  const at = "spec.signerName";
-  if (signer === "") return errors.required(at);
-  if (signer === LEGACY_SIGNER)
-    return errors.invalid(at, signer, "the legacy signerName is not allowed via this API version");
-  const [domain = "", path, ...rest] = signer.split("/");
-  if (path === undefined || rest.length > 0) {
-    const why = "must be a fully qualified domain and path of the form 'example.com/signer-name'";
-    return errors.invalid(at, signer, why);
-  }
-  const labels = domain.split(".");
-  for (const [part, values, errorOf] of [
-    [domain, labels, dnsLabelError],
-    [path, path.split("."), dnsSubdomainError],
-  ] as const) {
-    const wrong = values.find((value) => errorOf(value) !== undefined);
-    if (wrong !== undefined)
-      errors.invalid(at, part, `validating label ${JSON.stringify(wrong)}: ${errorOf(wrong)}`);
-  }
-  if (labels.length < 2) {
-    const why = "should be a domain with at least two segments separated by dots";
-    errors.invalid(at, domain, why);
-  }
 }
 
 const FIELD = "status.conditions";

@@ -96,6 +96,12 @@ export const POLICIES: TypeSentences = {
   "certificates.v1.CertificateSigningRequest": {
     "": "A request for a certificate. Approve it with kubectl certificate approve.",
   },
+  "certificates.v1.ClusterTrustBundle": {
+    "": "CA certificates that pods can mount in a projected volume.",
+  },
+  "certificates.v1.PodCertificateRequest": {
+    "": "A node's request for the certificate of a pod's podCertificate volume.",
+  },
   "authentication.v1.SelfSubjectReview": {
     "": "Returns the user who sent the request.",
   },

@@ -8,6 +8,7 @@ const SCHEDULER = userSubject("system:kube-scheduler");
 export const CLUSTER_BINDINGS: Readonly<Record<string, readonly Subject[]>> = {
   "cluster-admin": [groupSubject("system:masters")],
   "system:basic-user": [KNOWN],
+  "system:cluster-trust-bundle-discovery": [groupSubject("system:serviceaccounts")],
   "system:discovery": [KNOWN],
   "system:kube-controller-manager": [userSubject("system:kube-controller-manager")],
   "system:kube-dns": [serviceAccountSubject("kube-dns")],

@@ -119,6 +119,9 @@ export const CLUSTER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> = {
   "system:certificates.k8s.io:legacy-unknown-approver": [
     resourceRule("approve", "signers", "certificates.k8s.io", "kubernetes.io/legacy-unknown"),
   ],
+  "system:cluster-trust-bundle-discovery": [
+    resourceRule(READ, "clustertrustbundles", "certificates.k8s.io"),
+  ],
   "system:discovery": [
     nonResourceRule(
       "get",
@@ -216,6 +219,8 @@ export const CLUSTER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> = {
     resourceRule("get", "resourceclaims", "resource.k8s.io"),
     resourceRule("deletecollection", "resourceslices", "resource.k8s.io"),
     resourceRule("get", "serviceaccounts"),
+    resourceRule(READ, "clustertrustbundles", "certificates.k8s.io"),
+    resourceRule("create get list watch", "podcertificaterequests", "certificates.k8s.io"),
   ],
   "system:node-bootstrapper": [
     resourceRule("create get list watch", "certificatesigningrequests", "certificates.k8s.io"),

@@ -4,7 +4,7 @@
  * volumes and enforce network policies. Pure.
  */
 import { CONTROLLER_ACCOUNTS } from "@sagong/api/access";
-import { NOTIFY_ROLE } from "@sagong/api/extensions";
+import { NOTIFY_ROLE, POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
 import type { NamespaceRole } from "./namespace-roles.js";
 import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.js";
@@ -80,6 +80,14 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
   "sagong:acme": {
     to: [serviceAccountSubject("acme-controller")],
     rules: [resourceRule("create get update", "secrets"), EVENTS],
+  },
+  "sagong:pod-identity": {
+    to: [serviceAccountSubject("pod-identity-signer")],
+    rules: [
+      resourceRule("attest sign", "signers", "certificates.k8s.io", POD_IDENTITY_SIGNER),
+      resourceRule("create delete update", "clustertrustbundles", "certificates.k8s.io"),
+      resourceRule("patch", "podcertificaterequests/status", "certificates.k8s.io"),
+    ],
   },
   "sagong:dns": {
     to: [DNS],

@@ -153,6 +153,16 @@ export const CONTROLLER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> =
     ),
     resourceRule("delete patch", "secrets"),
   ],
+  "kube-apiserver-serving-clustertrustbundle-publisher": [
+    resourceRule(
+      "attest",
+      "signers",
+      "certificates.k8s.io",
+      "kubernetes.io/kube-apiserver-serving",
+    ),
+    resourceRule("create delete list update watch", "clustertrustbundles", "certificates.k8s.io"),
+    EVENTS,
+  ],
   "namespace-controller": [
     resourceRule("delete get list watch", "namespaces"),
     resourceRule("update", "namespaces/finalize namespaces/status"),
@@ -181,6 +191,9 @@ export const CONTROLLER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> =
     resourceRule("delete list watch", "pods"),
     resourceRule(READ, "nodes"),
     resourceRule("patch", "pods/status"),
+  ],
+  podcertificaterequestcleaner: [
+    resourceRule("delete get list watch", "podcertificaterequests", "certificates.k8s.io"),
   ],
   "pv-protection-controller": [resourceRule("get list update watch", "persistentvolumes"), EVENTS],
   "pvc-protection-controller": [

@@ -114,3 +114,18 @@ it("a node can read the Secret for backups while its pod names it", async () => 
   put(plain);
   expect(await isAllowed("get", "secrets", { name: "keys" })).toBe(false);
 });
+
+it("NodeAuthorizer lets a node create pod certificate requests, and read only its own", async () => {
+  const resource = "podcertificaterequests";
+  graph.setOwner(resource, { namespace: NAMESPACE, name: "own" }, "one");
+  const common = { group: "certificates.k8s.io", resource, namespace: NAMESPACE };
+  for (const [attributes, verdict] of [
+    [{ verb: "create" }, "allow"],
+    [{ verb: "get", name: "own" }, "allow"],
+    [{ verb: "watch", fieldSelector: "spec.nodeName=one" }, "allow"],
+    [{ verb: "get", name: "other" }, "none"],
+    [{ verb: "list" }, "none"],
+    [{ verb: "patch", name: "own", resource: `${resource}/status` }, "none"],
+  ] as const)
+    expect(await access.decide(NODE, { ...common, ...attributes })).toMatchObject({ verdict });
+});

@@ -95,6 +95,12 @@ export class NodeAuthorizer implements Authorizer {
         return noOpinion(
           "can only list/watch/deletecollection resourceslices with nodeName field selector",
         );
+      case "podcertificaterequests.certificates.k8s.io":
+        if (subresource || !READS.includes(verb)) break;
+        if (verb === "get") return this.#decideRelatedObject(node, attributes, resource);
+        if (requiredValueOf(attributes.fieldSelector ?? "", "spec.nodeName") === node)
+          return ALLOWED;
+        return noOpinion("can only list/watch podcertificaterequests with nodeName field selector");
       case "nodes":
         if (subresource || !READS.includes(verb) || name === node) break;
         return name === ""

@@ -3,7 +3,7 @@
  * and slices:
  *
  *   node ◀── pod ◀── secret, config map, service account, resource claim, claim ◀── volume ◀── secret
- *   node ◀── volume attachment, resource slice
+ *   node ◀── volume attachment, resource slice, pod certificate request
  *
  * Pure.
  */
@@ -89,10 +89,7 @@ export class NodeGraph {
     this.#volumes.set(name, { claim: text, secrets });
   }
 
-  /**
-   * Sets the node that owns a volume attachment or a resource slice. Undefined means that no node
-   * owns it.
-   */
+  /** Sets the node that owns an object. Undefined means that no node owns it. */
   setOwner(resource: string, key: ObjectKey, node: string | undefined): void {
     if (node) this.#owned.set(graphKey(resource, key), node);
     else this.#owned.delete(graphKey(resource, key));

@@ -1,14 +1,17 @@
 /** Settings of the node that apply to all of its pods. */
 import type { Stored } from "@sagong/api";
 import type {
+  ClusterTrustBundleProjection,
   ConfigMap,
   Container,
   PersistentVolume,
   Pod,
+  PodCertificateProjection,
   Secret,
   Service,
   ServiceAccountTokenProjection,
 } from "@sagong/api/gen/core-v1";
+import type { KeyPair } from "@sagong/client/pki";
 import type { RegistryCredentials } from "../runtime/image-service.js";
 import type { ClusterDnsSettings } from "./names/pod-dns.js";
 import type { DeviceRequest, PublishRequest, UnpackRequest } from "./volumes/volume-context.js";
@@ -55,6 +58,17 @@ export interface PodSources {
   fetchSentImage?(name: string): Promise<void>;
   /** Returns a token of the pod's service account, renewed before it expires. Rejects with `ApiError`. */
   accountToken(pod: Pod, projection: ServiceAccountTokenProjection): Promise<string>;
+  /** Returns the CA certificates of trust bundles in PEM format. Rejects with `VolumeError`. */
+  trustAnchors(projection: ClusterTrustBundleProjection): Promise<string>;
+  /**
+   * Returns a key and its certificate, renewed before it expires. `place` identifies the source
+   * within the pod. Rejects with `VolumeError`.
+   */
+  podCertificate(
+    pod: Stored<Pod>,
+    projection: PodCertificateProjection,
+    place: string,
+  ): Promise<KeyPair>;
   /**
    * Returns the volume that a claim is bound to. Rejects with `VolumeError` while the claim is
    * unbound.

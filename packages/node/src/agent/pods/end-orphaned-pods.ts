@@ -140,6 +140,8 @@ const NO_SOURCES = {
   configMap: async () => undefined,
   secret: async () => undefined,
   accountToken: async () => "",
+  trustAnchors: async () => "",
+  podCertificate: async () => ({ key: "", cert: "" }),
   volumeOfClaim: async (name: string) => {
     throw new VolumeError(`persistentvolumeclaim "${name}" not found`);
   },

@@ -12,6 +12,7 @@ import {
 import type { ConfigMap, Secret, Service } from "@sagong/api/gen/core-v1";
 import { backoffMs, type BackoffPolicy, type Clock, delay, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
+import type { EventRecorder } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import type { DockerConfig } from "../../images/registry-client/credentials.js";
 import type { NodeDevices } from "../devices/node-devices.js";
@@ -22,7 +23,9 @@ import { failureText } from "../sent-images/failure-text.js";
 import type { SentImages } from "../sent-images/sent-images.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import type { HostProcessGate } from "./host-process-gate.js";
+import { PodCertificate } from "./pod-certificate.js";
 import type { TokenManager } from "./token-manager.js";
+import type { TrustBundles } from "./trust-bundles.js";
 
 export interface PodReferencesParts {
   readonly client: ObjectClient;
@@ -31,6 +34,8 @@ export interface PodReferencesParts {
   /** Aborted when the agent closes. */
   readonly signal: AbortSignal;
   readonly tokens: TokenManager;
+  readonly trustBundles: TrustBundles;
+  readonly events: EventRecorder;
   readonly hostProcesses: HostProcessGate;
   readonly storage: NodeStorage;
   readonly sentImages: SentImages;
@@ -50,6 +55,8 @@ const MISSING_OBJECT_RETRIES = 7;
 export function podReferences(namespace: string, parts: PodReferencesParts): PodSources {
   const { client, clock, logger, signal, tokens, storage, devices, services, readDockerConfig } =
     parts;
+  // Each pod's worker has its own sources, so the keys are forgotten with the pod.
+  const certificates = new Map<string, PodCertificate>();
   return {
     configMap: (name): Promise<ConfigMap | undefined> => {
       const read = (): Promise<ConfigMap> =>
@@ -61,6 +68,13 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
         clock,
         signal,
       }),
+    trustAnchors: (projection) => parts.trustBundles.read(projection, signal),
+    podCertificate: (pod, projection, place) => {
+      const key = `${pod.metadata.uid}/${place}`;
+      const certificate = certificates.get(key) ?? new PodCertificate(pod, projection, parts);
+      certificates.set(key, certificate);
+      return certificate.read();
+    },
     volumeOfClaim: (name) => storage.local.volumeForClaim({ namespace, name }),
     mountCsi: (request) => storage.mountCsi(request),
     mountDevice: (request) => storage.mountDevice(request),

@@ -4,6 +4,7 @@ import { isApiError } from "@sagong/api";
 import type {
   DownwardAPIVolumeFile,
   KeyToPath,
+  Pod,
   ServiceAccountTokenProjection,
   Volume,
   VolumeProjection,
@@ -28,41 +29,68 @@ export async function dataFiles(
   if (!projected) return undefined;
   const { sources = [], defaultMode } = projected;
   const parts = await Promise.all(
-    sources.map((source) => projectionFiles(context, source, { volume: name, mode: defaultMode })),
+    sources.map((source, index) =>
+      projectionFiles(context, source, { volume: name, index, mode: defaultMode }),
+    ),
   );
   return new Map(parts.flatMap((part) => [...part]));
+}
+
+interface SourcePlace {
+  readonly volume: string;
+  readonly index: number;
+  readonly mode: number | undefined;
 }
 
 async function projectionFiles(
   context: VolumeContext,
   source: VolumeProjection,
-  { volume, mode }: { readonly volume: string; readonly mode: number | undefined },
+  { volume, index, mode }: SourcePlace,
 ): Promise<DataFiles> {
   if (source.configMap) return configMapFiles(context, source.configMap, mode);
   if (source.secret) return secretFiles(context, source.secret, mode);
   if (source.downwardAPI) return downwardFiles(context, source.downwardAPI, mode);
-  if (source.serviceAccountToken) return tokenFile(context, source.serviceAccountToken, mode);
+  const { pod, sources } = context;
+  const { serviceAccountToken: token, clusterTrustBundle: bundle, podCertificate } = source;
+  if (token) return credentialFiles(pod, [[token.path, await fetchToken(context, token)]], mode);
+  if (bundle)
+    return credentialFiles(pod, [[bundle.path, await sources.trustAnchors(bundle)]], mode);
+  if (podCertificate) {
+    const { key, cert } = await sources.podCertificate(pod, podCertificate, `${volume}/${index}`);
+    const texts = [
+      [podCertificate.credentialBundlePath, key + cert],
+      [podCertificate.keyPath, key],
+      [podCertificate.certificateChainPath, cert],
+    ] as const;
+    return credentialFiles(pod, texts, mode);
+  }
   throw new VolumeError(
-    `volume "${volume}" projects ${Object.keys(source)[0] ?? "nothing"}: this node projects configMap, secret, downwardAPI and serviceAccountToken`,
+    `volume "${volume}" projects ${Object.keys(source)[0] ?? "nothing"}: this node projects configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle and podCertificate`,
   );
 }
 
-/**
- * Returns the file with a token. If the pod has a single user or an fsGroup, nobody else can read
- * it.
- */
-async function tokenFile(
-  { sources, pod }: VolumeContext,
-  projection: ServiceAccountTokenProjection,
+/** Skips texts without a path. If the pod has a single user or an fsGroup, nobody else can read the files. */
+function credentialFiles(
+  pod: Pod,
+  texts: readonly (readonly [path: string | undefined, text: string])[],
   defaultMode = DEFAULT_MODE,
-): Promise<DataFiles> {
+): DataFiles {
   const uid = tokenOwner(pod);
   const isPrivate = uid !== undefined || pod.spec?.securityContext?.fsGroup !== undefined;
+  const mode = isPrivate ? 0o600 : defaultMode;
+  return new Map(
+    texts.flatMap(([path, text]) =>
+      path ? [[normalizeVolumePath(path), { data: Buffer.from(text), mode, uid }]] : [],
+    ),
+  );
+}
+
+async function fetchToken(
+  { sources, pod }: VolumeContext,
+  projection: ServiceAccountTokenProjection,
+): Promise<string> {
   try {
-    const data = Buffer.from(await sources.accountToken(pod, projection));
-    return new Map([
-      [normalizeVolumePath(projection.path), { data, mode: isPrivate ? 0o600 : defaultMode, uid }],
-    ]);
+    return await sources.accountToken(pod, projection);
   } catch (error) {
     if (!isApiError(error)) throw error;
     throw new VolumeError(`failed to fetch token: ${error.message}`);

@@ -12,7 +12,10 @@ import { type VolumeContext, VolumeError } from "./volume-context.js";
 
 export function hasSecrets({ secret, projected }: Volume): boolean {
   const sources = projected?.sources ?? [];
-  return secret !== undefined || sources.some((one) => one.secret ?? one.serviceAccountToken);
+  return (
+    secret !== undefined ||
+    sources.some((one) => one.secret ?? one.serviceAccountToken ?? one.podCertificate)
+  );
 }
 
 /**
