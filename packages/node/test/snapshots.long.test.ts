@@ -142,7 +142,7 @@ it("an expanded claim gets its new size when a pod mounts it again", async () =>
   await run("larger", "clone", "true");
   expect(driver.calls).toContain(`expand ${volume} to ${2 * 1024 ** 3}`);
   const { status } = await cluster.client.get(CLAIMS, key);
-  expect([status?.capacity, status?.conditions]).toEqual([{ storage: "2Gi" }, undefined]);
+  expect(status).toMatchObject({ capacity: { storage: "2Gi" }, conditions: [{ type: "Unused" }] });
 });
 
 it("reports the driver's error when a snapshot fails", async () => {

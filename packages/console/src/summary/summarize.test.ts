@@ -81,3 +81,10 @@ it("shows a custom kind by its printer columns, and accepts any status", () => {
     { title: "Conditions", rows: [[{ text: "Ready", state: "failing" }, "False"]] },
   ]);
 });
+
+it.each(["Unused", "ScaledToZero", "StorageMigrating"])("shows %s=False as no problem", (type) => {
+  const { sections } = summaryOf("orders.shop.example", {
+    status: { conditions: [{ type, status: "False" }] },
+  });
+  expect(sections).toMatchObject([{ rows: [[{ text: type, state: undefined }, "False"]] }]);
+});

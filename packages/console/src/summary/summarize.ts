@@ -69,7 +69,8 @@ const COMMON_COLUMNS: ReadonlySet<string> = new Set(["Name", "Age", "Created At"
 /** Conditions that report a problem when they are true. */
 const NEGATIVE_CONDITION = /Pressure|Unavailable|Fail|Error|Degraded|Stalled|Disruption(?!Allowed)/;
 /** Conditions that are no problem with either value. */
-const NEUTRAL_CONDITION = /Suspended|Limited|Resiz|Reconciling/;
+const NEUTRAL_CONDITION =
+  /Suspended|Limited|Resiz|Reconciling|Unused|ScaledToZero|StorageMigrating/;
 
 /** Whether the summary of this type needs `printed`. */
 export function needsPrintedRow(type: string): boolean {
@@ -137,7 +138,8 @@ function conditionsOf(object: KubeObject): readonly SummarySection[] {
       "lastTransitionTime",
     ].map((field) => simpleText(condition[field]));
     const isGood = value === (NEGATIVE_CONDITION.test(type) ? "False" : "True");
-    const isNeutral = NEUTRAL_CONDITION.test(type) || reason === "PodCompleted";
+    const isNeutral =
+      NEUTRAL_CONDITION.test(type) || reason === "PodCompleted" || reason === "MigrationCompleted";
     const state = isNeutral ? undefined : isGood ? "healthy" : "failing";
     return [{ text: type, state } as const, value, message || reason, time(changed)];
   });
