@@ -64,6 +64,9 @@ describe("kubernetesEnvironment()", () => {
     ["url('https://example.com/path?k1=a&k2=b&k2=c').getQuery()", { k1: ["a"], k2: ["b", "c"] }],
     ["isURL('/absolute-path') && !isURL('a b') && !isURL('example.com')", true],
     ["isURL('https://a{:1/b') || isURL('https://a|b') || isURL('https://a^b')", false],
+    ["isURL('https://a#b') || isURL('https://a/#%zz')", false],
+    ["url('https://a/b#c?d').getEscapedPath()", "/b"],
+    ["int(url('https://a').getPort())", "error: type conversion error from 'string' to 'int'"],
     ["isURL('https://a<b>/{c}')", true],
     // Addresses
     ["ip('127.0.0.1').isLoopback() && ip('fe80::1').isLinkLocalUnicast()", true],

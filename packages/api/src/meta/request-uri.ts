@@ -9,16 +9,16 @@ export interface RequestUri {
 }
 
 /** The expression in RFC 3986, appendix B, without the fragment. */
-const FORM =
-  /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:[^/?#]*@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?/;
+const FORM = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:[^/?]*@)?([^/?]*))?([^?]*)(?:\?(.*))?/s;
 // oxlint-disable-next-line no-control-regex -- such characters are what is looked for
 const CONTROL = /[\u0000-\u001f\u007f]/;
 const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:]*)(?::\d*)?$/;
 /** The printable characters that Go refuses in a host. */
-const NOT_IN_HOST = /[ \\^`{|}]/;
+const NOT_IN_HOST = /[ #\\^`{|}]/;
 
 export function splitUri(text: string): RequestUri {
-  const [, scheme = "", host = "", path = "", query = ""] = FORM.exec(text) ?? [];
+  const [, scheme = "", host = "", path = "", query = ""] =
+    FORM.exec(text.replace(/#.*/s, "")) ?? [];
   return { scheme: scheme.toLowerCase(), host, path, query };
 }
 
@@ -27,7 +27,8 @@ export function requestUriError(text: string): string | undefined {
   const parse = `parse ${JSON.stringify(text)}: `;
   if (text === "") return `${parse}empty url`;
   if (CONTROL.test(text)) return `${parse}net/url: invalid control character in URL`;
-  const { scheme, host, path } = splitUri(text);
+  // A request has no fragment, so `#` is a part of its host or path.
+  const [, scheme = "", host = "", path = ""] = FORM.exec(text) ?? [];
   const escape = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(path + host);
   if (escape) return `${parse}invalid URL escape ${JSON.stringify(escape[0])}`;
   const [character] = NOT_IN_HOST.exec(host) ?? [];

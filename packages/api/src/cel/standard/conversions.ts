@@ -49,13 +49,13 @@ export const CONVERSIONS: readonly Overload[] = [
   declareFunction("duration(string): duration", parseDuration),
   declareFunction("int(uint): int", ({ value }: Uint) => checkedInt(value)),
   declareFunction("int(double): int", intOfDouble),
-  declareFunction("int(string): int", (text: string) => parseWholeNumber(text, "ParseInt")),
+  declareFunction("int(string): int", (text: string) => parseWholeNumber(text, "int")),
   declareFunction("int(timestamp): int", ({ nanos }: Timestamp) => floor(nanos)),
   declareFunction("int(duration): int", ({ nanos }: Duration) => nanos),
   declareFunction("uint(int): uint", checkedUint),
   declareFunction("uint(double): uint", uintOfDouble),
   declareFunction("uint(string): uint", (text: string) => {
-    const value = parseWholeNumber(text, "ParseUint");
+    const value = parseWholeNumber(text, "uint");
     return value instanceof CelError ? value : checkedUint(value);
   }),
   declareFunction("string(bool): string", String, SHORT),
@@ -95,10 +95,10 @@ function doubleOf(text: string): Value {
   return new CelError("type conversion error from 'string' to 'double'");
 }
 
-function parseWholeNumber(text: string, parser: string): bigint | CelError {
-  if (/^[+-]?\d+$/.test(text) && !(parser === "ParseUint" && /^[+-]/.test(text)))
-    return parser === "ParseInt" ? checkedInt(BigInt(text)) : BigInt(text);
-  return new CelError(`strconv.${parser}: parsing ${JSON.stringify(text)}: invalid syntax`);
+function parseWholeNumber(text: string, type: "int" | "uint"): bigint | CelError {
+  if (/^[+-]?\d+$/.test(text) && !(type === "uint" && /^[+-]/.test(text)))
+    return type === "int" ? checkedInt(BigInt(text)) : BigInt(text);
+  return new CelError(`type conversion error from 'string' to '${type}'`);
 }
 
 /** Rounds down to whole seconds, also before 1970. */
