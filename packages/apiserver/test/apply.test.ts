@@ -149,6 +149,25 @@ describe("apply", () => {
     ]);
   });
 
+  it("an apply that changes no value records no time", async () => {
+    const path = `${CONFIG_MAPS}/timeless`;
+    await apply(path, data({ a: "1" }, "timeless"), "one");
+    const shared = (await apply(path, data({ a: "1" }, "timeless"), "two")).json();
+    expect(at(shared, "metadata.managedFields.0.manager")).toBe("two");
+    expect(at(shared, "metadata.managedFields.0")).not.toHaveProperty("time");
+  });
+
+  it("kubectl's apply records the configuration as sent in an existing annotation", async () => {
+    const path = `${CONFIG_MAPS}/recorded`;
+    const key = "kubectl.kubernetes.io/last-applied-configuration";
+    const sent =
+      '{"apiVersion":"v1","data":null,"kind":"ConfigMap","metadata":{"name":"recorded"}}';
+    await apply(path, sent);
+    await mergePatch(path, { metadata: { annotations: { [key]: "{}" } } });
+    const applied = (await apply(path, sent, "kubectl")).json();
+    expect(at(applied, "metadata.annotations")).toEqual({ [key]: `${sent}\n` });
+  });
+
   it("applying a null map keeps the entries of other managers", async () => {
     const path = `${CONFIG_MAPS}/null-map`;
     await apply(path, data({ a: "1" }, "null-map"), "one");

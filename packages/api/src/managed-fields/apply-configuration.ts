@@ -3,6 +3,7 @@
  * now omits are removed. A field that another manager has set to a different value is a conflict
  * (https://kubernetes.io/docs/reference/using-api/server-side-apply).
  */
+import { equalTrees } from "../codec/json-tree.js";
 import type { KubeObject } from "../resource.js";
 import { NO_PAUSE, type Pause, runWithPauses } from "../steps.js";
 import { appliedFieldsInSteps } from "./applied-fields.js";
@@ -60,7 +61,7 @@ export async function applyConfiguration(application: ApplyInput): Promise<Apply
   await pause();
   const given = await runWithPauses(appliedFieldsInSteps(version.ownable, config), pause);
   const fields = union(given, nulls.all);
-  const own = { ...applier, fields, time: nowText };
+  const own = { ...applier, fields };
   await pause();
   const applied = mergeApplied(version.whole, live, config);
   await pause();
@@ -79,7 +80,8 @@ export async function applyConfiguration(application: ApplyInput): Promise<Apply
   const conflicts = findConflicts(others, changesIn, nulls.unset);
   await pause();
   const kept = withoutChangedFields(others, changesIn);
-  return { object, conflicts, entries: isEmptySet(fields) ? kept : [...kept, own] };
+  const time = equalTrees(object, live) ? last?.time : nowText;
+  return { object, conflicts, entries: isEmptySet(fields) ? kept : [...kept, { ...own, time }] };
 }
 
 /**

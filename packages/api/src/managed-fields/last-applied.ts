@@ -6,6 +6,7 @@
 import { isRecord } from "@sagong/base";
 import { readJson } from "../codec/json.js";
 import { compactJson } from "../codec/json-text.js";
+import type { Tree } from "../codec/json-tree.js";
 import type { KubeObject } from "../resource.js";
 import { appliedFields } from "./applied-fields.js";
 import type { FieldConflict } from "./apply-conflict.js";
@@ -17,11 +18,13 @@ export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Adds the last-applied annotation to the manifest, as client-side apply does. */
 export function withLastApplied(manifest: KubeObject): KubeObject {
-  return setLastAppliedAnnotation(manifest, lastAppliedText(manifest));
+  const { annotations, ...others } = manifest.metadata;
+  const metadata = { ...others, annotations: annotations ?? {} };
+  return setLastAppliedAnnotation(manifest, lastAppliedText({ ...manifest, metadata }));
 }
 
-/** Sets the annotation to `config` if the object already has the annotation. */
-export function updateLastApplied(object: KubeObject, config: KubeObject): KubeObject {
+/** Sets the annotation to `config`, as the client sent it, if the object already has the annotation. */
+export function updateLastApplied(object: KubeObject, config: Tree): KubeObject {
   return object.metadata.annotations?.[LAST_APPLIED]
     ? setLastAppliedAnnotation(object, lastAppliedText(config))
     : object;
@@ -34,9 +37,11 @@ function setLastAppliedAnnotation(object: KubeObject, record: string): KubeObjec
 }
 
 /** The annotation's value, identical to kubectl's byte for byte. */
-function lastAppliedText(config: KubeObject): string {
-  const { [LAST_APPLIED]: _former, ...annotations } = config.metadata.annotations ?? {};
-  return `${compactJson({ ...config, metadata: { ...config.metadata, annotations } })}\n`;
+function lastAppliedText(config: Tree): string {
+  const { annotations: given, ...others } = isRecord(config["metadata"]) ? config["metadata"] : {};
+  const { [LAST_APPLIED]: _former, ...annotations } = isRecord(given) ? given : {};
+  const metadata = given ? { ...others, annotations } : others;
+  return `${compactJson({ ...config, metadata })}\n`;
 }
 
 /** Removes conflicts about fields that still have the value that kubectl applied. */

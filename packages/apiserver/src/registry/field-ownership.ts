@@ -35,6 +35,7 @@ import {
   updateLastApplied,
 } from "@sagong/api/managed-fields";
 import type { Schema } from "@sagong/api/schema";
+import { isRecord } from "@sagong/base";
 import type { WriteContext } from "../admission/write-context.js";
 
 type ManagedFields = readonly ManagedFieldsEntry[] | undefined;
@@ -141,7 +142,9 @@ export class FieldOwnership {
     const isKubectl = manager === "kubectl";
     const open = isKubectl ? conflictsSinceLastApplied(conflicts, bare, version) : conflicts;
     refuseConflicts(open, force);
-    const applied = isKubectl ? updateLastApplied(object, config) : object;
+    const applied = isKubectl
+      ? updateLastApplied(object, isRecord(sent) ? sent : { ...config })
+      : object;
     return {
       ...applied,
       metadata: { ...applied.metadata, managedFields: managedFieldsOf(entries) },
