@@ -119,6 +119,32 @@ const object = (kind: string, name: string, spec: Tree): Tree => ({
   spec,
 });
 
+describe("defaults that a write does not set", () => {
+  const version = (name: string, size: Tree): Tree => {
+    const status = {
+      type: "object",
+      default: { seen: -1 },
+      properties: { seen: { type: "integer" } },
+    };
+    const spec = { type: "object", properties: { size: { type: "integer", ...size } } };
+    const schema = { openAPIV3Schema: { type: "object", properties: { spec, status } } };
+    return { name, served: true, storage: name === "v2", schema, subresources: { status: {} } };
+  };
+  beforeAll(() =>
+    createDefinition("yachts", "Yacht", {}, [version("v1", {}), version("v2", { default: 3 })]),
+  );
+
+  it.each(["?dryRun=All", ""])("the answer to POST%s has the default status", async (query) => {
+    const made = await send("POST", path("yachts") + query, object("Yacht", "a", {}));
+    expect(at(made.json(), "status")).toEqual({ seen: -1 });
+  });
+
+  it("a read has the defaults of the storage version", async () => {
+    await send("POST", path("yachts"), object("Yacht", "b", {}));
+    expect(at((await send("GET", path("yachts", "b"))).json(), "spec")).toEqual({ size: 3 });
+  });
+});
+
 describe("a custom resource", () => {
   beforeAll(() => createDefinition("widgets", "Widget"));
 

@@ -42,11 +42,13 @@ export function versionConversion(
 ): StoredVersions {
   const prune = (object: KubeObject, { compiled }: CompiledVersion): KubeObject =>
     keepsStoredFields ? object : compiled.prune(object).object;
+  const hasOtherDefaults = ({ apiVersion = stored.apiVersion }: KubeObject): boolean =>
+    apiVersion === stored.apiVersion && apiVersion !== own.apiVersion;
   return {
     apiVersion: stored.apiVersion,
     read: async (objects) => {
       const named = objects.map((object) => ({
-        ...object,
+        ...(hasOtherDefaults(object) ? withDefaults(object, stored) : object),
         kind: own.kind,
         apiVersion: object.apiVersion ?? stored.apiVersion,
       }));

@@ -120,7 +120,9 @@ async function tryCreate(
   if (dryRun && (await storage.get(key))) return undefined;
   return dependencies.quotas.write(admitted, async (beside) => {
     const allocated = await allocator.allocate(prepared, { ...dependencies, dryRun });
-    if (dryRun) return fromStored(kind, allocated);
+    // The strategy has removed the status, for which a custom schema may have a default.
+    const answer = kind.custom ? applyDefaults(schema, kind, allocated) : allocated;
+    if (dryRun) return fromStored(kind, answer);
     const { ttlSeconds } = kind.storage;
     // Objects with a TTL (events) are written in batches. They are numerous, and clients do not
     // depend on their exact versions. Each batch holds only one user's writes, because the audit
@@ -140,7 +142,7 @@ async function tryCreate(
     }
     dependencies.cacheWrite(kind, { object: allocated, version });
     dependencies.recordAuthor(kind, version, context);
-    return fromStored(kind, withResourceVersion({ object: allocated, version }).object);
+    return fromStored(kind, withResourceVersion({ object: answer, version }).object);
   });
 }
 
