@@ -15,6 +15,7 @@ await runNamedScript("verify", {
   disks: "real members on ext4 and XFS, with full disks and power cuts (Linux, root)",
   fuzz: "our parsers with generated and damaged input",
   "stress-port": "the store's port with floods, half-open connections and bad messages",
+  "compare-charts": "charts and their examples on kube-apiserver and on ours (Linux, root)",
   "compare-compose": "generated or given Compose projects with docker-compose config and with us",
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
   "move-from-etcd":
