@@ -82,6 +82,7 @@ export {
   HTTP_ROUTES,
   INGRESS_CLASSES,
   INGRESSES,
+  isReplacingDefinition,
   JOBS,
   LEASES,
   LIMIT_RANGES,

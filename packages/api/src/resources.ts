@@ -280,5 +280,12 @@ export const RESOURCE_SLICES: Resource<ResourceSlice> = {
   namespaced: false,
 };
 
+/** Whether a definition with this name replaces a built-in kind. Its objects outlive it. */
+export function isReplacingDefinition(name: string | undefined): boolean {
+  const gateway = [GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, REFERENCE_GRANTS];
+  const snapshot = [VOLUME_SNAPSHOT_CLASSES, VOLUME_SNAPSHOT_CONTENTS, VOLUME_SNAPSHOTS];
+  return [...gateway, ...snapshot].some(({ resource, group }) => `${resource}.${group}` === name);
+}
+
 /** API groups that are built into Sagong, but need definitions in Kubernetes. */
 export const ADDED_GROUPS: ReadonlySet<string> = new Set([GATEWAY_GROUP, SNAPSHOT_GROUP]);

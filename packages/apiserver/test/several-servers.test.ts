@@ -1,11 +1,15 @@
 import { randomUUID } from "node:crypto";
-import type { Resource } from "@sagong/api";
+import { HTTP_ROUTES, type Resource } from "@sagong/api";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import {
+  routeDefinition,
+  schemalessDefinition,
+  serveCustomResources,
+} from "@sagong/fixtures/custom-resources";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, expect, it, vi } from "vitest";
 import { InProcessClient } from "../src/registry/in-process-client.js";
@@ -57,4 +61,20 @@ it("a custom resource that is defined through one API server is served by all AP
       expect(client.get(widgets, metadata)).rejects.toMatchObject({ reason: "NotFound" }),
     );
   expect(await countStoredWidgets()).toBe(0);
+});
+
+it("a definition replaces a built-in kind on running API servers and on those that start later", async () => {
+  const one = await openMemoryCluster({ clock });
+  const other = createSecondServer(one);
+  for (const server of [one, other])
+    closers.push(() => server.close(), serveCustomResources(server, clock));
+  await one.client.create(CUSTOM_RESOURCE_DEFINITIONS, routeDefinition());
+  const route = { metadata: { namespace: "default", name: "a" }, spec: { colour: "red" } };
+  const routes: Resource = HTTP_ROUTES;
+  const check = async ({ client }: MemoryCluster): Promise<void> =>
+    expect(await client.create(routes, route, { dryRun: true })).toMatchObject(route);
+  for (const server of [one, other]) await vi.waitFor(() => check(server), { timeout: 20_000 });
+  const late = createSecondServer(one);
+  closers.push(() => late.close(), serveCustomResources(late, clock));
+  await vi.waitFor(() => check(late), { timeout: 20_000 });
 });

@@ -9,7 +9,7 @@ import type { ManifestTarget } from "./manifest-target.js";
 import { ObjectError, withContext } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
 import { explainRejectedPatch } from "./refused-patch.js";
-import { threeWayPatch } from "./three-way-patch.js";
+import { strategicTypeOf, threeWayPatch } from "./three-way-patch.js";
 
 /** Whether the change is only predicted, by the client or by the server. */
 export type DryRun = "none" | "client" | "server";
@@ -135,7 +135,7 @@ async function change(
   }
   const modified = withLastApplied(object);
   const versions = { original: withSecretData(lastApplied(current), object), modified, current };
-  const typeName = options.schema.typeNameOf(resource);
+  const typeName = strategicTypeOf(options.schema, resource);
   const { schema } = options;
   const patch = threeWayPatch(versions, typeName === undefined ? undefined : { schema, typeName });
   if (!patch) return { outcome: "unchanged", object: current };

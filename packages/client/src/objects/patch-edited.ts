@@ -3,7 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import type { Schema } from "@sagong/api/schema";
 import { keyIn, type ServerResource } from "./discovery.js";
 import type { ObjectSession } from "./object-session.js";
-import { threeWayPatch } from "./three-way-patch.js";
+import { strategicTypeOf, threeWayPatch } from "./three-way-patch.js";
 
 export interface Edit {
   readonly resource: ServerResource;
@@ -24,7 +24,7 @@ export async function patchEdited(
   { resource, before, after }: Edit,
   { schema, fieldManager, dryRun }: EditOptions,
 ): Promise<KubeObject | undefined> {
-  const typeName = schema.typeNameOf(resource);
+  const typeName = strategicTypeOf(schema, resource);
   const patch = threeWayPatch(
     { original: before, modified: after, current: before },
     typeName === undefined ? undefined : { schema, typeName },

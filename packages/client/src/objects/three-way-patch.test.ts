@@ -1,8 +1,9 @@
+import { HTTP_ROUTES } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { strategicMergePatch } from "@sagong/api/patch";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { threeWayPatch, type ThreeWayVersions } from "./three-way-patch.js";
+import { strategicTypeOf, threeWayPatch, type ThreeWayVersions } from "./three-way-patch.js";
 
 const schema = loadSchema();
 const POD_SPEC = "io.k8s.api.core.v1.PodSpec";
@@ -225,4 +226,8 @@ describe("threeWayPatch() and strategicMergePatch()", () => {
       .filter(([, one]) => typeof one !== "object" || one === null || Object.keys(one).length > 0);
     return Object.fromEntries(entries);
   }
+});
+
+it("strategicTypeOf() has no type for routes, whose strategic patches kube-apiserver refuses", () => {
+  expect(strategicTypeOf(loadSchema(), HTTP_ROUTES)).toBeUndefined();
 });

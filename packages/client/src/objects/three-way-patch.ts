@@ -11,6 +11,7 @@
  * schema (SMP documentation, kubernetes/community sig-api-machinery/strategic-merge-patch.md). Without
  * one it is a JSON merge patch, which replaces lists as a whole. Pure.
  */
+import { ADDED_GROUPS, type Resource } from "@sagong/api";
 import { equalTrees, type Tree } from "@sagong/api/codec";
 import { type PatchField, patchFieldOf } from "@sagong/api/patch";
 import type { Schema, TypeRef } from "@sagong/api/schema";
@@ -33,6 +34,11 @@ export function threeWayPatch(
   const differ = new Differ(strategic?.schema);
   const patch = differ.diffTree(strategic?.typeName, versions);
   return Object.keys(patch).length === 0 ? undefined : patch;
+}
+
+/** The type for strategic merge patches. Undefined if the kind is a custom resource in Kubernetes. */
+export function strategicTypeOf(schema: Schema, resource: Resource): string | undefined {
+  return ADDED_GROUPS.has(resource.group) ? undefined : schema.typeNameOf(resource);
 }
 
 type Item = Readonly<Record<string, unknown>>;

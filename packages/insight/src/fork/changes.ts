@@ -1,5 +1,6 @@
 /** Changes that can be applied to a fork, in the same way as a user would change the cluster. */
 import {
+  ADDED_GROUPS,
   apiVersionOf,
   ifFound,
   isApiError,
@@ -99,6 +100,11 @@ export function put(served: Resource, object: KubeObject): Change {
     } catch (error) {
       if (!isApiError(error)) throw error;
       const about = `${resource.kind.toLowerCase()}/${key.name}`;
+      // The server has accepted the object under an installed definition, which the fork lacks.
+      if (ADDED_GROUPS.has(resource.group) && error.reason === "Invalid") {
+        fork.unpredicted.add(`the effects of ${about}`);
+        return [];
+      }
       return [problemAnswer(about, `would be refused: ${error.message}`)];
     }
   });

@@ -1,5 +1,11 @@
 /** Finds the custom objects that lose data when their definition changes or is deleted. */
-import { keyOf, keyText, type KubeObject, qualifiedResource } from "@sagong/api";
+import {
+  isReplacingDefinition,
+  keyOf,
+  keyText,
+  type KubeObject,
+  qualifiedResource,
+} from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { type JSONSchemaProps, prune, structuralNode } from "@sagong/api/structural";
@@ -16,14 +22,18 @@ export async function explainLostData(
   const answers: Answer[] = [];
   for (const target of targets) {
     if (!isSameResource(target.resource, CUSTOM_RESOURCE_DEFINITIONS)) continue;
-    const before = await readObject(copy, CUSTOM_RESOURCE_DEFINITIONS, target.key);
+    const after = target.object as CustomResourceDefinition | undefined; // The resource was checked.
+    // Objects of a built-in kind exist before its definition, and stay after it.
+    const isBuiltIn = !copy.isForeign && isReplacingDefinition(target.key.name);
+    if (isBuiltIn && !after) continue;
+    const installed = await readObject(copy, CUSTOM_RESOURCE_DEFINITIONS, target.key);
+    const before = installed ?? (isBuiltIn ? after : undefined);
     if (!before) continue;
     const { group, names, scope, versions } = before.spec;
     const served = versions.filter((one) => one.served);
     const version = (served.find(({ storage }) => storage) ?? served[0])?.name ?? "";
     const namespaced = scope === "Namespaced";
     const resource = { group, version, resource: names.plural, kind: names.kind, namespaced };
-    const after = target.object as CustomResourceDefinition | undefined; // The resource was checked.
     const findLost = after && createFieldCheck(after, version);
     const reply = await copy.read({ kind: "list", resource });
     if (reply.kind !== "objects" || (after && !findLost)) {

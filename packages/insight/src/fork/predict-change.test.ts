@@ -2,6 +2,7 @@ import {
   CONFIG_MAPS,
   SERVICES,
   DEPLOYMENTS,
+  HTTP_ROUTES,
   JOBS,
   type KubeObject,
   NAMESPACES,
@@ -43,6 +44,13 @@ function createSlowReader(cluster: ClusterCopy): ClusterCopy["read"] {
 }
 
 describe("predictChange()", () => {
+  it("does not refuse a route that only an installed definition allows", async () => {
+    const route = objectOf("web", { spec: { rules: [{ filters: [{ type: "Newer" }] }] } });
+    const outcome = JSON.stringify(await outcomeOf(await clusterWith(), put(HTTP_ROUTES, route)));
+    expect(outcome).not.toContain("would be refused");
+    expect(outcome).toContain("the effects of httproute/web");
+  });
+
   it("says that running pods keep their old variables, unless they are replaced", async () => {
     const containers = [{ ...CONTAINERS[0], envFrom: [{ configMapRef: { name: "settings" } }] }];
     const web = (image: string) =>

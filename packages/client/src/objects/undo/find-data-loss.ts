@@ -1,6 +1,7 @@
 /** Finds the data that a step of an undo could destroy. The history cannot bring such data back. */
 import {
   isApiError,
+  isReplacingDefinition,
   type KubeObject,
   PERSISTENT_VOLUME_CLAIMS,
   qualifiedResource,
@@ -11,8 +12,9 @@ import type { ObjectSession } from "../object-session.js";
 import { CurrentObjects } from "./current-objects.js";
 import type { UndoStep } from "./undo-since-types.js";
 
+const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 const LOST_WITH: Readonly<Record<string, string>> = {
-  "customresourcedefinitions.apiextensions.k8s.io": "all objects of this kind",
+  [DEFINITIONS]: "all objects of this kind",
   persistentvolumes: "the data of this volume",
   "volumesnapshotcontents.snapshot.storage.k8s.io": "the data of this snapshot",
   "volumesnapshots.snapshot.storage.k8s.io": "the data of this snapshot",
@@ -40,6 +42,7 @@ export class DataLossFinder {
     if (action !== "delete") return action === "revert" ? lossByRevert(step) : undefined;
     const type = qualifiedResource(resource);
     if (type === "persistentvolumeclaims") return `the data of ${claimText(object)}`;
+    if (type === DEFINITIONS && isReplacingDefinition(object.metadata.name)) return undefined;
     const known = LOST_WITH[type];
     if (known !== undefined) return known;
     const { name, namespace, uid = "" } = object.metadata;

@@ -2,7 +2,13 @@
  * Restores the objects that were deleted with a namespace or a CustomResourceDefinition. Each
  * object is created by a normal request.
  */
-import { isApiError, type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import {
+  isApiError,
+  isReplacingDefinition,
+  type KubeObject,
+  qualifiedResource,
+  type Resource,
+} from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { errorText } from "@sagong/base";
 import { waitUntilReady } from "../wait-until-ready.js";
@@ -68,6 +74,7 @@ export function containedResources(
       .filter(({ namespaced, verbs }) => namespaced && verbs.includes("create"));
   }
   if (qualifiedResource(resource) !== "customresourcedefinitions.apiextensions.k8s.io") return [];
+  if (isReplacingDefinition(object.metadata.name)) return [];
   const { spec } = object as CustomResourceDefinition; // Only definitions reach this point.
   const version = spec.versions.find(({ served }) => served)?.name;
   if (version === undefined) return [];
