@@ -20,7 +20,7 @@ export interface PublishedBundle {
   readonly read: () => string | undefined;
 }
 
-/** How often to look for a renewed CA. */
+/** Interval of the checks for a renewed CA. */
 const RECHECK_MS = 3_600_000;
 const HASH_LENGTH = 24;
 

@@ -75,11 +75,7 @@ export const POD_CERTIFICATE_REQUEST: KindDefinition<PodCertificateRequest> = {
 };
 
 function validateSpec({ spec }: PodCertificateRequest, errors: FieldErrors): void {
-  const {
-    signerName = "",
-    unverifiedUserAnnotations = {},
-    maxExpirationSeconds: seconds = 0,
-  } = spec;
+  const { signerName, unverifiedUserAnnotations = {}, maxExpirationSeconds: seconds = 0 } = spec;
   checkSignerName(signerName, "spec.signerName", errors);
   checkUserAnnotations(unverifiedUserAnnotations, "spec.unverifiedUserAnnotations", errors);
   for (const party of ["pod", "serviceAccount", "node"] as const) {

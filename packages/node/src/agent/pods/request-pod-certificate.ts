@@ -25,12 +25,7 @@ const NO_NAMES = { subject: { commonName: "", organization: "" }, addresses: [] 
 
 export async function requestPodCertificate(
   pod: Stored<Pod>,
-  {
-    signerName = "",
-    keyType = "",
-    maxExpirationSeconds,
-    userAnnotations,
-  }: PodCertificateProjection,
+  { signerName, keyType, maxExpirationSeconds, userAnnotations }: PodCertificateProjection,
   { client, signal }: { readonly client: ObjectClient; readonly signal: AbortSignal },
 ): Promise<OpenRequest> {
   const { namespace, name, uid } = pod.metadata;
