@@ -10,7 +10,12 @@ export type JsonPath = readonly string[];
 
 type Container = unknown[] | Record<string, unknown>;
 
-/** All methods throw `ApiError` Invalid if the path does not exist. */
+/**
+ * All methods throw `ApiError` Invalid if the path does not exist. Operators rely on these exceptions
+ * to RFC 6902, which Kubernetes has from evanphx/json-patch v4:
+ * - The last field of a path may be missing. It reads as null, and can be replaced.
+ * - A negative index counts from the end of the list.
+ */
 export class JsonDraft {
   #root: unknown;
   /** The copies that may be changed in place. Each copy appears only once in the document. */
@@ -25,7 +30,11 @@ export class JsonDraft {
   }
 
   read(path: JsonPath): unknown {
-    return path.reduce((parent, step) => childOf(parent, step, path), this.#root);
+    return path.reduce((parent, step, i) => {
+      const isLastField = i === path.length - 1 && isRecord(parent);
+      if (!isLastField) return childOf(parent, step, path);
+      return Object.hasOwn(parent, step) ? (parent[step] ?? null) : null;
+    }, this.#root);
   }
 
   /** Inserts the value into a list, or sets a field. */
@@ -47,14 +56,12 @@ export class JsonDraft {
       this.#root = value;
       return;
     }
-    const parent = this.#parentOf(path);
-    childOf(parent, step, path);
-    setChild(parent, step, value);
+    setChild(this.#parentOf(path), step, value, path);
   }
 
   /** Returns the removed value. */
   remove(path: JsonPath): unknown {
-    const value = this.read(path);
+    const value = path.reduce((parent, step) => childOf(parent, step, path), this.#root);
     const step = path.at(-1);
     if (step === undefined) this.#root = undefined;
     else {
@@ -74,7 +81,7 @@ export class JsonDraft {
     for (const step of path.slice(0, -1)) {
       const child = childOf(parent, step, path);
       const copy = this.#copyOf(child, path);
-      if (copy !== child) setChild(parent, step, copy);
+      if (copy !== child) setChild(parent, step, copy, path);
       parent = copy;
     }
     return parent;
@@ -96,8 +103,8 @@ function childOf(parent: unknown, step: string, path: JsonPath): unknown {
   return child;
 }
 
-function setChild(parent: Container, step: string, value: unknown): void {
-  if (Array.isArray(parent)) parent[Number(step)] = value;
+function setChild(parent: Container, step: string, value: unknown, path: JsonPath): void {
+  if (Array.isArray(parent)) parent[indexOf(step, parent.length - 1, path)] = value;
   else setField(parent, step, value);
 }
 
@@ -113,7 +120,8 @@ function setField(parent: Record<string, unknown>, name: string, value: unknown)
 const ORDINARY = { enumerable: true, writable: true, configurable: true } as const;
 
 function indexOf(step: string, max: number, path: JsonPath): number {
-  const index = /^(0|[1-9]\d*)$/.test(step) ? Number(step) : -1;
+  if (!/^(0|-?[1-9]\d*)$/.test(step)) throw missingPathError(path);
+  const index = Number(step) + (step.startsWith("-") ? max + 1 : 0);
   if (index < 0 || index > max) throw missingPathError(path);
   return index;
 }

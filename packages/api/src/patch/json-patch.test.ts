@@ -67,6 +67,25 @@ it.each(["the patched object", "the copied value"])(
   },
 );
 
+it.each([
+  [
+    { op: "replace", path: "/b", value: 3 },
+    { a: [1, 2], b: 3 },
+  ],
+  [{ op: "test", path: "/b", value: null }, { a: [1, 2] }],
+  [{ op: "test", path: "/__proto__", value: null }, { a: [1, 2] }],
+  [{ op: "add", path: "/a/-1", value: 3 }, { a: [1, 2, 3] }],
+  [{ op: "replace", path: "/a/-2", value: 3 }, { a: [3, 2] }],
+  [{ op: "remove", path: "/a/-1" }, { a: [1] }],
+])("accepts %j, as Kubernetes does", (operation, expected) => {
+  expect(jsonPatch({ a: [1, 2] }, [operation])).toEqual(expected);
+});
+
+it.each(["/b/c", "/a/2", "/a/-3", "/a/-"])("refuses to replace or test %s", (path) => {
+  for (const op of ["replace", "test"])
+    expect(() => jsonPatch({ a: [1, 2] }, [{ op, path, value: null }])).toThrow("does not exist");
+});
+
 it("treats __proto__ in a path as a field", () => {
   const polluting = [{ op: "add", path: "/__proto__/x", value: 1 }];
   expect(() => jsonPatch({}, polluting)).toThrow("does not exist");

@@ -39,6 +39,9 @@ export function* jsonPatchInSteps(document: unknown, patch: unknown): Steps<unkn
   return draft.value;
 }
 
+/** A `test` operation found another value. */
+export class PatchTestError extends ApiError {}
+
 interface CopyBudget {
   left: number;
 }
@@ -64,7 +67,7 @@ function applyOperation(draft: JsonDraft, operation: unknown, budget: CopyBudget
       );
     case "test":
       if (equalTrees(draft.read(path), value)) return;
-      throw new ApiError(
+      throw new PatchTestError(
         "Invalid",
         `the server rejected our request due to an error in our request: testing value ${String(operation["path"])} failed`,
       );

@@ -65,6 +65,14 @@ describe("a MutatingAdmissionPolicy", () => {
     expect((await create("x")).metadata.labels).toEqual({ own: "yes", "example.com/team": "red" });
   });
 
+  it("skips a JSON patch whose test fails", async () => {
+    const expression =
+      '[JSONPatch{op: "add", path: "/data/b", value: "2"}, JSONPatch{op: "test", path: "/metadata/name", value: "x"}]';
+    const create = await openCluster({ patchType: "JSONPatch", jsonPatch: { expression } });
+    expect((await create("x")).data).toEqual({ a: "1", b: "2" });
+    expect((await create("y")).data).toEqual({ a: "1" });
+  });
+
   it("is rejected if an expression's result type is not an object or patches", async () => {
     const refused = async (mutation: Mutation, more?: Partial<MutatingAdmissionPolicySpec>) => {
       const error = await openCluster(mutation, more).catch((error: unknown) => String(error));

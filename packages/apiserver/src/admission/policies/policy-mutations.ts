@@ -12,7 +12,7 @@ import {
 } from "@sagong/api/cel";
 import type { MutatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
 import { FieldShapes, mergeApplied } from "@sagong/api/managed-fields";
-import { jsonPatch } from "@sagong/api/patch";
+import { jsonPatch, PatchTestError } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import {
   BudgetedEvaluator,
@@ -57,8 +57,18 @@ export class PolicyMutations {
     if (!step || !object) return object;
     const evaluation = new BudgetedEvaluator(inputsOf(seen), POLICY_BUDGET, this.#variables);
     const value = evaluation.valueOf(step.text, step.compiled);
-    if (step.isPatch) return jsonPatch(object, toCheckedJson(value));
+    if (step.isPatch) return patchIfTestsPass(object, toCheckedJson(value));
     const applied = toCheckedJson(value, "Object") as object; // The expression was compiled for the type Object.
     return mergeApplied(this.#shapes.ofObject(this.#schema.typeNameOf(seen.view)), object, applied);
+  }
+}
+
+/** In a policy, a `test` operation is a condition for the whole patch. */
+function patchIfTestsPass(object: object, patch: unknown): unknown {
+  try {
+    return jsonPatch(object, patch);
+  } catch (error) {
+    if (error instanceof PatchTestError) return object;
+    throw error;
   }
 }
