@@ -31,6 +31,7 @@ export const LEFT_OUT_CONTROLLERS: Readonly<Record<string, string>> = {
   "podcertificaterequest-cleaner": MOUNTS_NOTHING,
   "service-lb-controller": "its pool is a flag; AssumedAddresses gives out the addresses",
   "serviceaccount-token": "it needs the cluster's private key",
+  "storage-version-migrator-controller": "it only changes how objects are stored",
   "validatingadmissionpolicy-status": "it only writes warnings, and loads code from the disk",
   "volume-snapshot-controller": "no snapshot gets ready without a storage driver",
 };

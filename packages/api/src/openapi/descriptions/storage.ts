@@ -35,6 +35,9 @@ export const STORAGE: TypeSentences = {
     persistentVolumeReclaimPolicy: "What happens when the claim is deleted: Retain or Delete.",
     storageClassName: "Storage class. Claims of this class can use the volume.",
   },
+  "storagemigration.v1.StorageVersionMigration": {
+    "": "Stores all objects of a resource again, in the current version and with the current key.",
+  },
   "storage.v1.StorageClass": {
     "": "A class of storage. It creates volumes for claims.",
     allowVolumeExpansion: "Whether the size of claims can be increased.",
