@@ -2,7 +2,6 @@
 import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base";
 import type { Backend, ForwardAction, Login, Mirror, Route } from "../routes/route.js";
 import { choosesCanary } from "../routes/choose-canary.js";
-import { corsHeaders } from "../routes/cors-headers.js";
 import { EXPRESSION_PATH_MAX } from "../routes/expression-match.js";
 import { expandUrl, rewriteRequest } from "../routes/rewrite-path.js";
 import { admitsClient } from "../routes/protect-route.js";
@@ -110,15 +109,15 @@ export class RequestHandler {
     const { action, clients, login, bodyBytes, cors } = route;
     if (clients && !admitsClient(clients, exchange.peer))
       return respondWithText(exchange, { status: 403, text: NOT_LISTED });
+    if (cors && action.type !== "refuse") {
+      const { headers, isPreflight } = cors(head);
+      exchange.responseHeaders = headers;
+      // Browsers send no password with a preflight request.
+      if (isPreflight) return respondWithBody(exchange, 204, "");
+    }
     // These answers need no password. A browser must not send one before the redirect to HTTPS.
     if (action.type === "refuse" || action.type === "redirect")
       return this.#act(exchange, head, route);
-    if (cors) {
-      exchange.responseHeaders = corsHeaders(cors, head.header("origin"));
-      // Browsers send no password with a preflight request.
-      if (head.method === "OPTIONS" && exchange.responseHeaders.set.length > 0)
-        return respondWithBody(exchange, 204, "");
-    }
     if (route.match.path.expression && head.path.length > EXPRESSION_PATH_MAX)
       return respondWithText(exchange, TOO_LONG);
     if (bodyBytes !== undefined && (exchange.length ?? 0) > bodyBytes)

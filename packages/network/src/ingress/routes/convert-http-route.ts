@@ -72,7 +72,9 @@ function findRuleError(
     (urlRewrite ?? requestRedirect)?.path?.type === "ReplacePrefixMatch";
   if (rewrites.some(isPrefix) && matches.some(({ path }) => path?.type === PATTERN))
     return "filters: ReplacePrefixMatch needs matches of the type PathPrefix";
-  const own = filters.map(findFilterError).find((fault) => fault !== undefined);
+  const own = withoutCors(filters)
+    .map(findFilterError)
+    .find((fault) => fault !== undefined);
   if (own !== undefined) return `filters: ${own}`;
   for (const [i, { filters: given = [] }] of backendRefs.entries()) {
     const isRedirect = given.some(({ requestRedirect }) => requestRedirect);
@@ -95,12 +97,19 @@ function findFilterError(filter: HTTPRouteFilter): string | undefined {
 }
 
 export function hasUnknownFilter({ filters = [], backendRefs = [] }: HTTPRouteRule): boolean {
-  return [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])].some(isUnknownFilter);
+  return [...withoutCors(filters), ...backendRefs.flatMap((one) => one.filters ?? [])].some(
+    isUnknownFilter,
+  );
+}
+
+/** CORS is supported for rules, but not for backends. */
+function withoutCors(filters: readonly HTTPRouteFilter[]): readonly HTTPRouteFilter[] {
+  return filters.filter(({ type }) => type !== "CORS");
 }
 
 /**
- * Whether the filter's type is unknown. Installed definitions can have newer types, such as CORS
- * and ExternalAuth.
+ * Whether the filter's type is unknown. Installed definitions can have newer types, such as
+ * ExternalAuth.
  */
 function isUnknownFilter({ type }: HTTPRouteFilter): boolean {
   return !/^(?:(?:Request|Response)HeaderModifier|RequestMirror|RequestRedirect|URLRewrite)$/.test(

@@ -319,7 +319,11 @@ describe("fields of newer definitions", () => {
 
   it.each<[object, string, string]>([
     [{ retry: { attempts: 2 } }, "forward", "no effect: spec.rules[0].retry"],
-    [{ filters: [{ type: "CORS", cors: {} }] }, "refuse", "CORS is not supported"],
+    [
+      { backendRefs: [{ name: "web", filters: [{ type: "CORS" }] }] },
+      "refuse",
+      "CORS is not supported",
+    ],
     [{ filters: [{ type: "ExternalAuth" }] }, "refuse", "ExternalAuth is not supported"],
     [{ matches: [{ clients: [] }] }, "refuse", "spec.rules[0].matches[0].clients is not"],
   ])("a rule with %j has the action %s", (rule, type, message) => {
@@ -331,3 +335,26 @@ describe("fields of newer definitions", () => {
     expect(parent?.conditions?.[0]?.message).toContain(message);
   });
 });
+
+it.each([
+  ["https://a.test", true],
+  ["https://x.y.b.test", true],
+  ["https://xb.test", false],
+  ["http://x.b.test", false],
+  ["https://x.b.test:8443", false],
+])(
+  "the filter CORS answers a preflight request from %s, and allows it: %s",
+  (origin, isAllowed) => {
+    const cors = { allowOrigins: ["https://a.test:443", "https://*.b.test"], allowMethods: ["*"] };
+    const filters = [{ type: "CORS", cors }];
+    const [own] = plan({ routes: [route({ rules: [{ ...toWeb, filters }] })] }).routes;
+    const answer = own?.cors?.({
+      method: "OPTIONS",
+      header: (name) => (name === "origin" ? origin : "PUT"),
+    });
+    expect([own?.action.type, answer?.isPreflight]).toEqual(["forward", true]);
+    expect(answer?.headers.set.map(({ value }) => value)).toEqual(
+      isAllowed ? [origin, "PUT", "5"] : [],
+    );
+  },
+);

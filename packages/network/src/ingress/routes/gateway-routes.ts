@@ -26,6 +26,7 @@ import {
   routeFiltersOf,
   findUnsupportedPart,
 } from "./convert-http-route.js";
+import { gatewayCorsPolicy } from "./cors-policy.js";
 import {
   closedBy,
   intersectHostnames,
@@ -238,6 +239,7 @@ function routesForListeners(
               star: "any labels",
               match,
               action: isClosed ? CLOSED : action,
+              cors: gatewayCorsPolicy(rule),
               origin,
             })),
           ),

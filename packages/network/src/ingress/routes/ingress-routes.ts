@@ -12,6 +12,7 @@ import {
   type NginxSettings,
   type PathExpressionCompiler,
 } from "@sagong/api/kinds";
+import { nginxCorsPolicy } from "./cors-policy.js";
 import { expressionMatch } from "./expression-match.js";
 import { applyAccessRestrictions } from "./protect-route.js";
 import {
@@ -56,7 +57,7 @@ export function ingressRoutes(
         : route.match,
       action: annotatedAction(route.action, { ...nginx, rewriteTarget }, canaryOf?.(path)),
       bodyBytes: nginx.bodyBytes,
-      cors: nginx.cors,
+      cors: nginx.cors && nginxCorsPolicy(nginx.cors),
     };
   });
   const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress), secretOf);

@@ -5,7 +5,6 @@
 import type { ObjectKey } from "@sagong/api";
 import type {
   CanarySettings,
-  CorsSettings,
   ForeignSettings,
   NginxSettings,
   PasswordHashes,
@@ -34,8 +33,14 @@ export interface Route {
   readonly login?: Login | undefined;
   /** Maximum size of a request's body. Default: no limit. */
   readonly bodyBytes?: number | undefined;
-  readonly cors?: CorsSettings | undefined;
+  readonly cors?: CorsPolicy | undefined;
 }
+
+/** Decides the CORS headers of a response. The ingress answers a preflight request itself. */
+export type CorsPolicy = (request: {
+  readonly method: string;
+  header(name: string): string | undefined;
+}) => { readonly isPreflight: boolean; readonly headers: HeaderChange };
 
 export interface Login {
   readonly realm: string;
