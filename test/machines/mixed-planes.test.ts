@@ -10,7 +10,7 @@ import { connectCluster } from "@sagong/orchestrator/client";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
 import { API_CLIENTS, ControlPlaneMachine } from "./support/plane-machine.js";
-import { promotedObjects } from "./support/promoted-objects.js";
+import { promotedObjects, ROUTE_DEFINITION } from "./support/promoted-objects.js";
 import { UPGRADED_RELEASES } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { spreadDeployment } from "./support/spread-deployment.js";
@@ -97,7 +97,9 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
 
 async function createPromotedObjects({ name, ca, ownAccess }: ControlPlaneMachine): Promise<void> {
   const client = connectCluster({ kubeconfig: ownAccess });
-  await client.apply(promotedObjects(name, ca)).finally(() => client.close());
+  await client
+    .apply([ROUTE_DEFINITION, ...promotedObjects(name, ca)])
+    .finally(() => client.close());
 }
 
 /** Reads and updates the writer's objects, in the versions that the reader's server prefers. */

@@ -1,6 +1,24 @@
 import type { KubeObject } from "@sagong/api";
 
-/** Objects whose kinds had no stable version in 5074c7942, or whose built-in schema has changed since. */
+/** Released servers ignore this definition. Later ones serve the same routes through it. */
+export const ROUTE_DEFINITION = `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: httproutes.gateway.networking.k8s.io
+  annotations: { api-approved.kubernetes.io: unapproved }
+spec:
+  group: gateway.networking.k8s.io
+  names: { kind: HTTPRoute, plural: httproutes }
+  scope: Namespaced
+  versions:
+    - name: v1beta1
+      served: true
+      storage: true
+      schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
+`;
+
+/** Objects whose kinds had no stable version in 5074c7942, or can now be replaced by a definition. */
 export function promotedObjects(
   name: string,
   certificate: string,
