@@ -23,11 +23,15 @@ const INTRODUCED: Readonly<Record<string, number>> = {
   "storagemigration.k8s.io/v1beta1": 35,
   "admissionregistration.k8s.io/v1/mutatingadmissionpolicies": 36,
   "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings": 36,
+  "resource.k8s.io/v1alpha3/resourcepoolstatusrequests": 36,
   "resource.k8s.io/v1beta2/devicetaintrules": 36,
   "certificates.k8s.io/v1/clustertrustbundles": 37,
   "certificates.k8s.io/v1/podcertificaterequests": 37,
+  "lifecycle.k8s.io/v1alpha1": 37,
   "metrics.k8s.io/v1": 37,
   "resource.k8s.io/v1/devicetaintrules": 37,
+  "scheduling.k8s.io/v1alpha3": 37,
+  "scheduling.k8s.io/v1beta1": 37,
   "storagemigration.k8s.io/v1": 37,
 };
 

@@ -70,6 +70,8 @@ it("runs pods with emulatedVersion, and serves no newer kinds", async () => {
       metadata: { name: "newer" },
     };
     await expect(cluster.apply(policy)).rejects.toThrow("no matches for kind");
+    const metrics = { ...policy, apiVersion: "metrics.k8s.io/v1", kind: "NodeMetrics" };
+    await expect(cluster.apply(metrics)).rejects.toThrow("no matches for kind");
   } finally {
     await cluster.stop();
   }

@@ -3,7 +3,7 @@
  * answer, neither the node nor its pods have metrics. Thus autoscalers know that the data is
  * missing.
  */
-import type { Stored } from "@sagong/api";
+import { isIntroducedBy, parseEmulatedMinor, type Stored } from "@sagong/api";
 import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -36,7 +36,10 @@ const PATH = "/stats/summary?only_cpu_and_memory=true";
 const WINDOW = "15s";
 
 /** Registers both metrics resources. Their versions v1beta1 and v1 have the same fields. */
-export function serveResourceMetrics(dependencies: ResourceMetricsDependencies): void {
+export function serveResourceMetrics(
+  dependencies: ResourceMetricsDependencies,
+  emulatedVersion?: string,
+): void {
   const { registry } = dependencies;
   registry.serveComputed(NODE_METRICS, async () => {
     const found = await findSummaries(dependencies);
@@ -50,6 +53,8 @@ export function serveResourceMetrics(dependencies: ResourceMetricsDependencies):
       summary.pods.flatMap((stats) => podMetrics(pods.get(stats.podRef.uid), stats) ?? []),
     );
   });
+  if (!isIntroducedBy(parseEmulatedMinor(emulatedVersion), { ...NODE_METRICS, version: "v1" }))
+    return;
   registry.catalogue.add(additionalVersionOf(NODE_METRICS, "v1"));
   registry.catalogue.add(additionalVersionOf(POD_METRICS, "v1"));
 }

@@ -86,7 +86,7 @@ async function openApiServer(
   opened.add(() => aggregation.apis.close());
   const seats = limits.maxReads + limits.maxWrites;
   const fair = options.isFair === false ? undefined : openFairness(seats, local);
-  if (!options.plain) serveResourceMetrics(local);
+  if (!options.plain) serveResourceMetrics(local, options.emulatedVersion);
   if (options.metricsFile !== undefined) addFileMetrics(options.metricsFile, local);
   const { tokens } = authentication;
   const clients = inProcessClients({ ...local, tokens, remote: aggregation.objects }, audit);
