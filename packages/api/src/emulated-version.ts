@@ -54,6 +54,11 @@ export function isIntroducedBy(
   return minor >= (INTRODUCED[`${name}/${resource}`] ?? INTRODUCED[name] ?? OLDEST_MINOR);
 }
 
+/** Whether the servers of some supported releases lack the kind. */
+export function isRecentKind(kind: ResourceIdentity): boolean {
+  return !isIntroducedBy(OLDEST_MINOR, kind);
+}
+
 /** The fields of `/version` that emulation changes. `minor` and `gitVersion` describe the program. */
 export function emulationInfo(minor: number): Readonly<Record<string, string>> {
   return {

@@ -120,6 +120,7 @@ export {
   EmulatedVersionError,
   emulationInfo,
   isIntroducedBy,
+  isRecentKind,
   parseEmulatedMinor,
 } from "./emulated-version.js";
 export { RuntimeConfigError, servedKinds } from "./runtime-config.js";

@@ -2,7 +2,7 @@
  * Common dependencies of all controllers: shared informers, client, clock, random numbers and
  * logger.
  */
-import type { KubeObject, Resource } from "@sagong/api";
+import { isRecentKind, type KubeObject, type Resource } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
 import { timeText } from "@sagong/api/meta";
 import {
@@ -86,7 +86,9 @@ export class ControllerContext {
     const isShared = resource.group === "" && NUMEROUS.has(resource.resource);
     const sharedObjects =
       isShared && !this.#parts.runsUserCode ? SharedObjects.ofProcess() : undefined;
-    const dependencies = { client: reader, clock, logger, sharedObjects };
+    // During an upgrade, the client may move to an older server. That must not block all other work.
+    const isOptional = isRecentKind(resource) && !this.#parts.runsUserCode;
+    const dependencies = { client: reader, clock, logger, sharedObjects, isOptional };
     const informer = new Informer({ resource, ...selection }, dependencies).start();
     informers.set(key, informer as unknown as Informer<KubeObject>); // The map stores informers of all types.
     return informer;

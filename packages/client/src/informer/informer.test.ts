@@ -1,4 +1,4 @@
-import { CONFIG_MAPS, expiredError, type WatchEvent } from "@sagong/api";
+import { CONFIG_MAPS, expiredError, notServedError, type WatchEvent } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import {
@@ -353,4 +353,15 @@ describe("Informer on a registry", () => {
     );
     await informer.close();
   });
+});
+
+it("an optional Informer ends all waits if the server lacks its resource, and keeps trying", async () => {
+  const server = new ScriptedWatches();
+  server.addSteps(notServedError(), addedStep("a", 1), syncBookmark(1));
+  const dependencies = { client: server.client, clock, logger: silentLogger, isOptional: true };
+  const informer = new Informer({ resource: CONFIG_MAPS }, dependencies).start();
+  await Promise.all([informer.synced(), informer.waitForVersion("9")]);
+  await advanceClock(clock, 1_000);
+  expect(informer.list()).toHaveLength(1);
+  await informer.close();
 });

@@ -56,6 +56,8 @@ export interface InformerDependencies {
   readonly logger: Logger;
   /** Saves memory if the resource has many similar objects. Readers must not modify them. */
   readonly sharedObjects?: SharedObjects | undefined;
+  /** Whether `synced()` and `waitForVersion()` also resolve if the server lacks the resource. */
+  readonly isOptional?: boolean;
 }
 
 /**
@@ -196,6 +198,7 @@ export class Informer<T extends KubeObject> {
         this.#reported = "";
       } catch (error) {
         if (signal.aborted) return;
+        if (this.#dependencies.isOptional && isApiError(error, "NotFound")) this.#releaseWaiters();
         if (isApiError(error, "Expired", "Gone")) this.#version = undefined;
         else if (!watching.aborted) {
           this.#logError(errorText(error));
@@ -284,6 +287,12 @@ export class Informer<T extends KubeObject> {
 
   #hasReachedVersion(version: number): boolean {
     return this.#version !== undefined && Number(this.#version) >= version;
+  }
+
+  #releaseWaiters(): void {
+    this.#resolveSynced();
+    for (const { resolve } of this.#versionWaiters) resolve();
+    this.#versionWaiters.clear();
   }
 
   #wakeVersionWaiters(): void {
