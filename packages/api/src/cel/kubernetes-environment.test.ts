@@ -67,6 +67,7 @@ describe("kubernetesEnvironment()", () => {
     ["isURL('https://a#b') || isURL('https://a/#%zz')", false],
     ["url('https://a/b#c?d').getEscapedPath()", "/b"],
     ["int(url('https://a').getPort())", "error: type conversion error from 'string' to 'int'"],
+    ["isURL('https://a:b%20@c') && !isURL('https://a#@c')", true],
     ["isURL('https://a<b>/{c}')", true],
     // Addresses
     ["ip('127.0.0.1').isLoopback() && ip('fe80::1').isLinkLocalUnicast()", true],

@@ -15,6 +15,9 @@ const CONTROL = /[\u0000-\u001f\u007f]/;
 const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:]*)(?::\d*)?$/;
 /** The printable characters that Go refuses in a host. */
 const NOT_IN_HOST = /[ #\\^`{|}]/;
+/** The part of the authority before its last `@`. */
+const USERINFO = /^[^/?]*:\/\/([^/?]*)@/;
+const NOT_IN_USERINFO = /[^\w\-.:~!$&'()*+,;=%@]/;
 
 export function splitUri(text: string): RequestUri {
   const [, scheme = "", host = "", path = "", query = ""] =
@@ -34,6 +37,8 @@ export function requestUriError(text: string): string | undefined {
   const [character] = NOT_IN_HOST.exec(host) ?? [];
   if (character) return `${parse}invalid character ${JSON.stringify(character)} in host name`;
   if (!HOST.test(host)) return `${parse}invalid character in host name`;
+  if (NOT_IN_USERINFO.test(USERINFO.exec(text)?.[1] ?? ""))
+    return `${parse}net/url: invalid userinfo`;
   if (scheme !== "" || text.startsWith("/")) return undefined;
   return `${parse}invalid URI for request`;
 }
