@@ -70,8 +70,8 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl apply --server-side"
     await ok(["apply", "-f", "-"], manifest);
     expect(await managers("configmap/moved")).toBe("kubectl-client-side-apply ");
     await ok(APPLY, AFTER.replaceAll("applied", "moved").replace('"1"', '"3"'));
-    // kubectl stores the annotation under a separate manager name.
-    expect(await managers("configmap/moved")).toBe("kubectl kubectl-last-applied ");
+    // kubectl stores the annotation under a separate manager, which has no time and comes first.
+    expect(await managers("configmap/moved")).toBe("kubectl-last-applied kubectl ");
     expect(await ok(["get", "configmap", "moved", "-o", "jsonpath={.data}"])).toBe('{"kept":"3"}');
     expect(await ok(["apply", "-f", "-"], manifest)).toContain("configmap/moved configured");
     expect(await ok(["get", "configmap", "moved", "-o", "jsonpath={.data}"])).toBe(

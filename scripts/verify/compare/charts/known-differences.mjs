@@ -29,5 +29,10 @@ export const KNOWN_DIFFERENCES = {
   "1.34 names the type in errors of CEL rules":
     /\.message: (.*?Invalid value: )\\"(?:object|array|string|integer)\\": ([^,"]+).*, ours \1.*\2/,
   "OpenShift's build mounts another CA": /sources\.3: \{"configMap":\{"name":"openshift-service-ca/,
+  "generation of 1.37": /autoscalers\/\S+ \.body\.metadata\.generation: undefined, ours 1$/,
+  "apply of an empty field": /ingresses\/\S+ \S+,Apply,\S+\.time: "\*", ours undefined$/,
+  "maximum beyond int32": /\.code: 422 .*Maximum boundary value must be of type integer/,
+  "peers that this maximum kept out":
+    /^PATCH \S+\/bgppeers\/\S+ (\.code: 201 undefined, ours 200|\S+(,Apply,\S+\.time|client-side-apply,Update,\S+,):)/,
   "unknown path": /\.body: "404 page not found\\n", ours \{"kind":"Status"/,
 };
