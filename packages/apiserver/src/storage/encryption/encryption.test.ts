@@ -77,6 +77,17 @@ describe("Encryption", () => {
     expect(() => strict.decode(KEY, plain)).toThrow("no matching prefix found");
   });
 
+  it("reads the plain values of kinds that an earlier release did not encrypt", async () => {
+    const rules = await parseEncryptionConfiguration(`
+      kind: EncryptionConfiguration
+      apiVersion: apiserver.config.k8s.io/v1
+      resources: [{ resources: ["*.*"], providers: [{ aesgcm: { keys: [${first}] } }] }]`);
+    const encryption = new Encryption(rules);
+    const bytes = Buffer.from("{}");
+    expect(encryption.open("/devicetaintrules/a", bytes)).toEqual({ bytes, isStale: true });
+    expect(() => encryption.open("/secrets/devicetaintrules/a", bytes)).toThrow("no matching");
+  });
+
   it("rejects a value that was modified or moved to another key", async () => {
     const codec = await codecOf(`aesgcm: { keys: [${first}] }`);
     const stored = codec.encode(KEY, SECRET);

@@ -14,6 +14,9 @@ import { type StoredKind, storedKindOf } from "./stored-kinds.js";
 /** Prefix of all values that Kubernetes encrypts. */
 const ENCRYPTED = Buffer.from("k8s:enc:");
 const COLON = 0x3a;
+/** Earlier releases applied no rule to these keys. Their plain values must stay readable. */
+const ONCE_PLAIN =
+  /^\/(?:clustertrustbundles|devicetaintrules|podcertificaterequests|storageversionmigrations)\//;
 
 export interface DecryptedValue {
   readonly bytes: Uint8Array;
@@ -55,8 +58,9 @@ export class Encryption {
     const providers = this.#providersOf(storedKindOf(key));
     if (!isEncrypted(bytes)) {
       const at = providers.findIndex(({ prefix }) => prefix === "");
-      if (at < 0 && providers.length > 0) throw decryptionError(key, "no matching prefix found");
-      return { bytes, isStale: at > 0 };
+      if (at >= 0 || providers.length === 0) return { bytes, isStale: at > 0 };
+      if (ONCE_PLAIN.test(key)) return { bytes, isStale: true };
+      throw decryptionError(key, "no matching prefix found");
     }
     const value = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     const mistakes: string[] = [];
