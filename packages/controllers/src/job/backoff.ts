@@ -7,6 +7,8 @@ import { endedAtMs } from "./job-pod.js";
 export interface Failures {
   readonly count: number;
   readonly lastMs: number;
+  /** The failed pods of the last step. The status omits ignored failures, so they can appear again. */
+  readonly uids?: ReadonlySet<string | undefined>;
 }
 
 const NONE: Failures = { count: 0, lastMs: 0 };
@@ -17,9 +19,11 @@ export function failuresAfter(
   { succeeded, failed }: { readonly succeeded: readonly Pod[]; readonly failed: readonly Pod[] },
 ): Failures {
   const successMs = Math.max(...succeeded.map(endedAtMs)); // -Infinity if no pod has succeeded.
-  const later = failed.map(endedAtMs).filter((atMs) => atMs > successMs);
   const known = succeeded.length > 0 ? NONE : before;
-  return { count: known.count + later.length, lastMs: Math.max(known.lastMs, ...later) };
+  const unseen = failed.filter(({ metadata }) => !known.uids?.has(metadata.uid));
+  const later = unseen.map(endedAtMs).filter((atMs) => atMs > successMs);
+  const uids = new Set(failed.map(({ metadata }) => metadata.uid));
+  return { count: known.count + later.length, lastMs: Math.max(known.lastMs, ...later), uids };
 }
 
 /** Earliest time at which the next pod may be created. */

@@ -221,6 +221,14 @@ describe("planJob()", () => {
     ]);
   });
 
+  it("delays once for an ignored failure, however often it sees the pod", () => {
+    const rule = { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] };
+    const pods = [pod("a", { phase: "Failed", condition: "DisruptionTarget" })];
+    const seen = { job: job({ podFailurePolicy: { rules: [rule] } }), pods, nowMs: 0 };
+    const { failures } = planJob({ ...seen, failures: undefined });
+    expect(planJob({ ...seen, failures }).failures.count).toBe(1);
+  });
+
   it("fails an index immediately when its failure policy says so", () => {
     const rule = { action: "FailIndex", onExitCodes: { operator: "In", values: [42] } };
     const spec = { ...INDEXED, completions: 2, backoffLimitPerIndex: 5 };
