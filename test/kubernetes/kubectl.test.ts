@@ -335,7 +335,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(await kubectlOrThrow(["explain", "deployment.spec.strategy", "--recursive"])).toContain(
       "maxSurge",
     );
-    expect(await kubectlOrThrow(["version"])).toMatch(/^Server Version: v1\.36\./m);
+    expect(await kubectlOrThrow(["version"])).toMatch(/^Server Version: v1\.37\./m);
   });
 
   it.each([

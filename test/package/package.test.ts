@@ -24,8 +24,8 @@ const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
 /** Shipped files: the program, its chunks, the console, data, install scripts, types, licences. */
 const SHIPPED =
-  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
-/** Catches files and libraries that get into the package by accident. It has 3.2 MB. */
+  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|LICENCES\.txt))$/;
+/** Catches files and libraries that get into the package by accident. It has 3.3 MB. */
 const PACKED_BYTES_MAX = 3_400_000;
 /** Packing compiles and bundles, while other tests run. */
 const PACK_LIMIT_MS = 300_000;
