@@ -11,6 +11,7 @@ import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 import { machineFacts } from "./shared/machine.mjs";
 import { KeySpace, STAMP_BYTES, VALUE_BYTES_MAX } from "./size/key-space.mjs";
+import { MemoryLimit } from "./size/memory-limit.mjs";
 import { isOnPath } from "./store/flags.mjs";
 
 const HELP = `npm run bench -- size [flags]
@@ -19,7 +20,8 @@ const HELP = `npm run bench -- size [flags]
   --value-bytes N   size of the values, which cannot be compressed (default 256)
   --puts-per-txn N  puts in each transaction of the fill (default 100)
   --rounds N        number of restarts of each kind (default 3)
-  --seconds N       least duration of the mixed load (default 20)
+  --seconds N       least duration of the mixed load; the single loads take half (default 20)
+  --memory-mib N    limit the memory and file cache of the member under load (Linux, root)
   --data-dir DIR    keep the data in DIR; a later run with the same keys and values skips the fill
   --etcd FILE       also measure this etcd
   --before DIR      also measure the Sagong build of another checkout
@@ -27,7 +29,7 @@ const HELP = `npm run bench -- size [flags]
   --no-build        use the existing build
 
 Examples:
-  npm run bench -- size --etcd etcd
+  npm run bench -- size --etcd etcd --value-bytes 4000 --memory-mib 768
   npm run bench -- size --keys 30000000 --value-bytes 700 --data-dir /var/tmp/size`;
 
 const SMALL_KEYS = 1_000;
@@ -38,6 +40,7 @@ const { flags } = readCommandLine(HELP, {
   "puts-per-txn": { type: "whole", default: 100 },
   rounds: { type: "whole", default: 3 },
   seconds: { type: "number", default: 20 },
+  "memory-mib": { type: "whole" },
   "data-dir": { type: "string" },
   etcd: { type: "string" },
   before: { type: "string" },
@@ -45,12 +48,15 @@ const { flags } = readCommandLine(HELP, {
   "no-build": { type: "boolean" },
 });
 const { keys, "value-bytes": valueBytes, "puts-per-txn": putsPerTxn, rounds, seconds } = flags;
-const { etcd, before, "data-dir": dataDir } = flags;
+const { etcd, before, "data-dir": dataDir, "memory-mib": memoryMiB } = flags;
 if (valueBytes < STAMP_BYTES || valueBytes > VALUE_BYTES_MAX) {
   exitWithUsageError(`--value-bytes=${valueBytes}: expected ${STAMP_BYTES} to ${VALUE_BYTES_MAX}`);
 }
 if (etcd !== undefined && !isOnPath(etcd)) {
   exitWithUsageError(`--etcd=${etcd}: expected an etcd program`);
+}
+if (memoryMiB !== undefined && process.getuid?.() !== 0) {
+  exitWithUsageError(`--memory-mib=${memoryMiB}: expected to run as root, for a control group`);
 }
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
@@ -62,6 +68,7 @@ if (dataDir !== undefined) mkdirSync(dataDir, { recursive: true });
 const scratch = mkdtempSync(resolve(dataDir ?? tmpdir(), "sagong-size-"));
 /** @type {import("./size/sized-member.mjs").SizedMember[]} */
 const members = [];
+const limit = memoryMiB === undefined ? undefined : new MemoryLimit(memoryMiB);
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.once(signal, () => void cleanUp().then(() => process.exit(1)));
 }
@@ -73,7 +80,11 @@ try {
   if (etcd !== undefined) results.push(await measure("etcd"));
   console.log(`\n${keys.toLocaleString("en")} keys with values of ${valueBytes} bytes`);
   console.log(`Node ${machine.node}; starts are medians of ${rounds}\n\n${reportText(results)}`);
-  const record = { machine, options: { keys, valueBytes, putsPerTxn, rounds, seconds }, results };
+  const record = {
+    machine,
+    options: { keys, valueBytes, putsPerTxn, rounds, seconds, memoryMiB },
+    results,
+  };
   if (flags.json) writeFileSync(flags.json, `${JSON.stringify(record, undefined, 2)}\n`);
 } finally {
   await cleanUp();
@@ -101,7 +112,8 @@ async function measure(kind) {
     const [stop, kill] = [afterStop.ms.toFixed(0), afterKill.ms.toFixed(0)];
     console.error(`${kind}: first answer ${stop} ms after a stop, ${kill} ms after a kill`);
   }
-  console.error(`${kind}: mixed load`);
+  console.error(`${kind}: loads`);
+  if (limit) large.limitMemory(limit);
   const load = await large.runLoad(seconds);
   return { kind, fill, diskMiB: { afterFill, atEnd: large.diskMiB }, starts, load };
 }
@@ -121,4 +133,5 @@ async function createMember(kind, count, folder) {
 async function cleanUp() {
   await Promise.all(members.map((member) => member.stop()));
   rmSync(scratch, { recursive: true, force: true });
+  limit?.remove();
 }

@@ -9,6 +9,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { get } from "node:http";
 import { createServer } from "node:net";
 import { root } from "../../lib/prepare.mjs";
+import { watchBusiestThread } from "./threads.mjs";
 
 /** `before` is Sagong built from another checkout. @typedef {"sagong" | "etcd" | "before"} Kind */
 
@@ -37,6 +38,8 @@ export class Cluster {
   kind;
   /** @type {ClusterMember[]} */
   members;
+  /** Words before the command of each member that starts from now on. @type {readonly string[]} */
+  launcher = [];
   #profile;
   #checkout;
   #etcd;
@@ -109,8 +112,9 @@ export class Cluster {
       `${this.#checkout}/packages/cli/bin/sagong.mjs`,
       "store",
     ];
-    const [program, words] =
-      this.kind === "etcd" ? [this.#etcd, ["--logger=zap"]] : [process.execPath, sagong];
+    const command =
+      this.kind === "etcd" ? [this.#etcd, "--logger=zap"] : [process.execPath, ...sagong];
+    const [program = "", ...words] = [...this.launcher, ...command];
     const log = openSync(member.log, "a");
     const child = spawn(program, [...words, ...member.flags], supervisedSpawnOptions(log));
     closeSync(log);
@@ -147,6 +151,10 @@ export class Cluster {
     return this.members
       .map((member) => this.#read(member, cpuMicros))
       .reduce((sum, micros) => sum + micros, 0);
+  }
+
+  watchBusiestThread() {
+    return watchBusiestThread(this.running.flatMap(({ child }) => child?.pid ?? []));
   }
 
   /** @param {ClusterMember} member @param {NodeJS.Signals} [signal] */

@@ -27,9 +27,12 @@ const ROWS = [
   ["resident memory after a start", "MiB", ({ load }) => load.afterStart.residentMiB],
   ["peak resident memory under load", "MiB", ({ load }) => load.peak.residentMiB],
   ["  peak of its anonymous part", "MiB", ({ load }) => load.peak.anonymousMiB],
-  ...loadRows("gets", "random gets"),
-  ...loadRows("puts", "overwrites"),
-  ...loadRows("lists", "paged lists of 2,000 keys"),
+  ["p99 of cached gets on the idle member", "ms", ({ load }) => load.alone?.idleP99Ms],
+  ...singleLoadRows("gets", "random gets alone"),
+  ...singleLoadRows("puts", "overwrites alone"),
+  ...loadRows("gets", "mixed: random gets"),
+  ...loadRows("puts", "mixed: overwrites"),
+  ...loadRows("lists", "mixed: paged lists of 2,000 keys"),
   ["compaction under load", "ms", ({ load }) => load.compaction.ms],
   ["  overwrites of this load before it", "", ({ load }) => load.compaction.overwrites],
 ];
@@ -55,6 +58,16 @@ function startRows(when, title) {
     ["  a member with 1,000 keys", "ms", (result) => of(result, "small")],
     ["  an empty member", "ms", (result) => of(result, "empty")],
     ["  ratio to the empty member", "×", (result) => of(result, "large") / of(result, "empty")],
+  ];
+}
+
+/** @param {"gets" | "puts"} kind @param {string} title @returns {Row[]} */
+function singleLoadRows(kind, title) {
+  return [
+    [title, "/s", ({ load }) => load.alone?.[kind].perSecond],
+    ["  p99", "ms", ({ load }) => load.alone?.[kind].p99Ms],
+    ["  CPU time of the busiest thread", "µs", ({ load }) => load.alone?.[kind].threadMicros],
+    ["  p99 of cached gets meanwhile", "ms", ({ load }) => load.alone?.[kind].cachedP99Ms],
   ];
 }
 

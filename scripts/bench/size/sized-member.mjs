@@ -8,7 +8,9 @@ import { startAndRead } from "../shared/first-answer.mjs";
 import { withStore } from "../store/measure.mjs";
 import { CheckedRequests } from "./checked-requests.mjs";
 import { fill, readProgress } from "./fill.mjs";
+import { dropFromFileCache } from "./memory-limit.mjs";
 import { runMixedLoad } from "./mixed-load.mjs";
+import { runSingleLoads } from "./single-loads.mjs";
 
 /** @typedef {import("./key-space.mjs").KeySpace} KeySpace */
 /** @typedef {{ ms: number, cpuMs: number }} Start */
@@ -101,13 +103,25 @@ export class SizedMember {
     return { afterStop, afterKill };
   }
 
-  /** Starts the member, runs the mixed load, and stops it. @param {number} seconds */
+  /** Applies from the next start. @param {import("./memory-limit.mjs").MemoryLimit} limit */
+  limitMemory(limit) {
+    dropFromFileCache(this.#member.folder);
+    this.#cluster.launcher = limit.launcher;
+  }
+
+  /** Starts the member, runs the single loads and the mixed one, and stops it. @param {number} seconds */
   async runLoad(seconds) {
     await this.#start();
     const afterStart = this.#memory();
-    const { result, peak } = await this.#withPeakMemory((client) =>
-      runMixedLoad(client, this.#requests, seconds),
-    );
+    const { result, peak } = await this.#withPeakMemory(async (client) => {
+      const requests = {
+        get: () => this.#requests.get(client),
+        overwrite: () => this.#requests.overwrite(client),
+        cachedKey: this.#space.key(0).toString(),
+      };
+      const alone = await runSingleLoads(this.#cluster, requests, seconds / 2);
+      return { alone, ...(await runMixedLoad(client, this.#requests, seconds)) };
+    });
     await this.#stopCleanly();
     return { ...result, afterStart, peak };
   }

@@ -8,6 +8,7 @@ import { createEtcdClient } from "@sagong/kv/client";
 
 /** @typedef {import("../shared/clusters.mjs").Cluster} Cluster */
 /** @typedef {import("@sagong/kv/client").EtcdClient} EtcdClient */
+/** Of all members, and of their busiest thread. @typedef {{ cpuMicros: number, threadMicros: number }} CpuTimes */
 
 /** A key that no load writes. */
 const NO_KEY = new TextEncoder().encode("bench/nothing");
@@ -42,20 +43,26 @@ export async function leaderOf(cluster) {
  * @param {Cluster} cluster
  * @param {string} endpoint
  * @param {() => Promise<T>} work
- * @returns {Promise<{ result: T, revisions: number, cpuMicros: number }>} `revisions`: increase of
- * the store's revision; `cpuMicros`: CPU time of all members
+ * @returns {Promise<{ result: T, revisions: number, cpuFor: (count: number) => CpuTimes }>} `revisions`:
+ * increase of the store's revision; `cpuFor`: the CPU time for each of so many operations
  */
 export function runWithStableLeader(cluster, endpoint, work) {
   return withStore([endpoint], async (client) => {
     const before = await headerOf(client);
     const cpuBefore = cluster.cpuMicros;
+    const busiestThread = cluster.watchBusiestThread();
     const result = await work();
     const cpuMicros = cluster.cpuMicros - cpuBefore;
+    const threadMicros = busiestThread();
+    const cpuFor = (/** @type {number} */ count) => ({
+      cpuMicros: cpuMicros / count,
+      threadMicros: threadMicros / count,
+    });
     const after = await headerOf(client);
     if (before.raftTerm !== after.raftTerm) {
       throw new Error(`${cluster.kind} changed its leader during the run`);
     }
-    return { result, revisions: after.revision - before.revision, cpuMicros };
+    return { result, revisions: after.revision - before.revision, cpuFor };
   });
 }
 

@@ -5,6 +5,7 @@
  * asked for it too.
  */
 import { get } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { RangeRequest } from "@sagong/kv/client";
 import { openConnection } from "./load/connection.mjs";
 import { Histogram } from "./load/histogram.mjs";
@@ -55,6 +56,22 @@ export async function measureStallsDuring(cluster, endpoints, work) {
   }
 }
 
+/** @typedef {{ type: "probe", endpoint: string, key: string, seconds: number }} ProbeJob */
+
+/** Reads one key at the steady rate, and returns the times of the answers. @param {ProbeJob} job */
+export async function runProbe({ endpoint, key, seconds }) {
+  const connection = await openConnection(endpoint);
+  const reads = new ReadProbe(connection, key);
+  const timer = setInterval(() => reads.send(), EVERY_MS);
+  try {
+    await sleep(seconds * MS);
+    return reads.finish().summary();
+  } finally {
+    clearInterval(timer);
+    connection.close();
+  }
+}
+
 class ReadProbe {
   #connection;
   #times = new Histogram();
@@ -63,16 +80,14 @@ class ReadProbe {
    * @type {Set<number>}
    */
   #underWay = new Set();
-  #framed = withPrefix(
-    RangeRequest.encode(
-      RangeRequest.create({ key: Buffer.from("bench/probe"), serializable: true }),
-    ),
-  );
+  #framed;
   /** @type {string | undefined} */
   #refusal;
 
   /** @param {Connection} connection */
-  constructor(connection) {
+  constructor(connection, key = "bench/probe") {
+    const request = RangeRequest.create({ key: Buffer.from(key), serializable: true });
+    this.#framed = withPrefix(RangeRequest.encode(request));
     this.#connection = connection;
   }
 

@@ -67,6 +67,7 @@ function tableOf(rows) {
     "p50 ms",
     "p99 ms",
     "CPU µs",
+    "busiest thread",
     "client",
   ];
   const body = rows.map((row) => [
@@ -75,7 +76,7 @@ function tableOf(rows) {
     row.unit,
     ...others.map((kind) => formatShortNumber(row.ratios[kind])),
     goalText(row),
-    ...["p50Ms", "p99Ms", "cpuMicros", "clientCpu"].map((key) =>
+    ...["p50Ms", "p99Ms", "cpuMicros", "threadMicros", "clientCpu"].map((key) =>
       kinds
         .map((kind) => row.details[key]?.[kind])
         .filter((value) => value !== undefined && !Number.isNaN(value))

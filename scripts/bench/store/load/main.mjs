@@ -3,6 +3,7 @@
  * The process of the load generator. It runs the jobs of its parent one after another, and answers
  * each with its result and the CPU time used. It ends with its parent.
  */
+import { runProbe } from "../prober.mjs";
 import { runCalls } from "./run-calls.mjs";
 import { runKeepAlives } from "./run-keep-alives.mjs";
 import { runWatch } from "./run-watch.mjs";
@@ -12,6 +13,7 @@ import { runWatch } from "./run-watch.mjs";
  * @property {{ job: import("./run-calls.mjs").CallsJob, result: import("./run-calls.mjs").CallsResult }} calls
  * @property {{ job: import("./run-keep-alives.mjs").KeepAlivesJob, result: import("./run-keep-alives.mjs").KeepAlivesResult }} keepAlives
  * @property {{ job: import("./run-watch.mjs").WatchJob, result: import("./run-watch.mjs").WatchResult }} watch
+ * @property {{ job: import("../prober.mjs").ProbeJob, result: Awaited<ReturnType<typeof runProbe>> }} probe
  */
 
 /** @typedef {Jobs[keyof Jobs]["job"]} Job */
@@ -41,6 +43,8 @@ function run(job) {
       return runKeepAlives(job);
     case "watch":
       return runWatch(job);
+    case "probe":
+      return runProbe(job);
     default:
       return Promise.reject(new Error(`Cannot run a job of type ${JSON.stringify(job)}`));
   }

@@ -14,6 +14,8 @@ import { check, checkNoneRefused, leaderOf, runWithStableLeader, withStore } fro
 
 /** Keys for loads that write and read many keys. */
 const KEYS = { prefix: "bench/many/", count: 10_000, bytes: 32 };
+/** A separate prefix. `ensureKeys()` checks only the last key to see whether all exist. */
+const READ_KEYS = { ...KEYS, prefix: "bench/mixed/" };
 /** Kinds of calls that write. */
 const WRITES = ["put", "txn", "update"];
 /** Cluster sizes with several members, over which calls can be spread. */
@@ -30,6 +32,7 @@ const rate = (goal) => ({
 
 /** @type {readonly Load[]} */
 export const CALL_LOADS = [
+  ...[100, 1_000].map((inFlight) => randomRanges(inFlight)),
   ...[1, 100, 1_000].map((inFlight) => spreadPuts(inFlight)),
   {
     name: "txn@100",
@@ -51,13 +54,11 @@ export const CALL_LOADS = [
     suite: "calls",
     figures: [rate()],
     run: async (cluster, context) => {
-      // A separate prefix. `ensureKeys()` checks only the last key to see whether all exist.
-      const keys = { ...KEYS, prefix: "bench/mixed/" };
-      await ensureKeys(cluster, context, keys);
+      await ensureKeys(cluster, context, READ_KEYS);
       return runCalls(cluster, context, {
         inFlight: 100,
         mix: { "range linearizable": 4, put: 1 },
-        keys,
+        keys: READ_KEYS,
         order: "random",
       });
     },
@@ -70,6 +71,21 @@ export const CALL_LOADS = [
     run: runKeepAlives,
   },
 ];
+
+/** h2load needs about as much CPU time for a range as the leader. @param {number} inFlight @returns {Load} */
+function randomRanges(inFlight) {
+  return {
+    name: `range random@${inFlight}`,
+    title: `linearizable range of a random key, ${inFlight.toLocaleString("en")} in flight`,
+    suite: "calls",
+    figures: [rate(4)],
+    run: async (cluster, context) => {
+      await ensureKeys(cluster, context, READ_KEYS);
+      const mix = { "range linearizable": 1 };
+      return runCalls(cluster, context, { inFlight, mix, keys: READ_KEYS, order: "random" });
+    },
+  };
+}
 
 /** @param {number} inFlight @returns {Load} */
 function spreadPuts(inFlight) {
@@ -99,7 +115,7 @@ export async function runCalls(cluster, { generator, seconds, valueBytes }, opti
   const { endpoint } = await leaderOf(cluster);
   /** @type {CallsJob} */
   const job = { type: "calls", endpoints: [endpoint], seconds, valueBytes, ...options };
-  const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
+  const { result, revisions, cpuFor } = await runWithStableLeader(cluster, endpoint, () =>
     generator().run(job),
   );
   const { acknowledged, refused, perSecond, p50Ms, p99Ms, clientCpu } = result;
@@ -107,7 +123,7 @@ export async function runCalls(cluster, { generator, seconds, valueBytes }, opti
   const done = Object.values(acknowledged).reduce((sum, count) => sum + count, 0);
   const written = WRITES.reduce((sum, kind) => sum + (acknowledged[kind] ?? 0), 0);
   check(cluster, "writes were applied", { asked: written, done: revisions });
-  return { perSecond, p50Ms, p99Ms, clientCpu, requests: done, cpuMicros: cpuMicros / done };
+  return { perSecond, p50Ms, p99Ms, clientCpu, requests: done, ...cpuFor(done) };
 }
 
 /** @param {Cluster} cluster @param {Context} context */
@@ -116,11 +132,11 @@ async function runKeepAlives(cluster, { generator, seconds }) {
   const shape = { leases: 10_000, streams: 10, inFlight: 100 };
   // Grant the leases before the CPU time is read.
   await generator().run({ type: "keepAlives", endpoint, ...shape, seconds: 0.1 });
-  const { result, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
+  const { result, cpuFor } = await runWithStableLeader(cluster, endpoint, () =>
     generator().run({ type: "keepAlives", endpoint, ...shape, seconds }),
   );
   const { renewed, perSecond, p50Ms, p99Ms, clientCpu } = result;
-  return { perSecond, p50Ms, p99Ms, clientCpu, requests: renewed, cpuMicros: cpuMicros / renewed };
+  return { perSecond, p50Ms, p99Ms, clientCpu, requests: renewed, ...cpuFor(renewed) };
 }
 
 /**

@@ -102,7 +102,7 @@ async function run(call, cluster, { seconds, folder, valueBytes }) {
   };
   const trial = await h2load({ ...job, requests: Math.max(TRIAL_REQUESTS, call.inFlight * 4) });
   const requests = Math.max(call.inFlight, Math.round(trial.perSecond * seconds));
-  const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
+  const { result, revisions, cpuFor } = await runWithStableLeader(cluster, endpoint, () =>
     h2load({ ...job, requests }),
   );
   const { dataBytes, ...figures } = result;
@@ -114,7 +114,7 @@ async function run(call, cluster, { seconds, folder, valueBytes }) {
     const answerBytes = FRAME_HEAD_BYTES + RangeResponse.encode(answer).length;
     check(cluster, "bytes of answers came", { asked: requests * answerBytes, done: dataBytes });
   }
-  return { ...figures, requests, cpuMicros: cpuMicros / requests };
+  return { ...figures, requests, ...cpuFor(requests) };
 }
 
 /** @param {Call} call @param {number} valueBytes */

@@ -128,7 +128,7 @@ async function isSustained(shape, clusters, context, rate) {
 export async function runWatch(shape, cluster, { generator, seconds, valueBytes }, pace) {
   const { endpoint } = await leaderOf(cluster);
   const { keys, watchersPerKey } = shape;
-  const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
+  const { result, revisions, cpuFor } = await runWithStableLeader(cluster, endpoint, () =>
     generator().run({
       type: "watch",
       endpoints: cluster.endpoints,
@@ -146,5 +146,5 @@ export async function runWatch(shape, cluster, { generator, seconds, valueBytes 
   check(cluster, "events were delivered", { asked: writes * watchersPerKey, done: events });
   const { p50Ms, p99Ms, clientCpu } = result;
   const times = { p50Ms, p99Ms, lagMs, setupMs };
-  return { perSecond, writesPerSecond, ...times, clientCpu, cpuMicros: cpuMicros / events };
+  return { perSecond, writesPerSecond, ...times, clientCpu, ...cpuFor(events) };
 }
