@@ -11,7 +11,6 @@ import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 import { machineFacts } from "./shared/machine.mjs";
 import { KeySpace, STAMP_BYTES, VALUE_BYTES_MAX } from "./size/key-space.mjs";
-import { MemoryLimit } from "./size/memory-limit.mjs";
 import { isOnPath } from "./store/flags.mjs";
 
 const HELP = `npm run bench -- size [flags]
@@ -21,7 +20,7 @@ const HELP = `npm run bench -- size [flags]
   --puts-per-txn N  puts in each transaction of the fill (default 100)
   --rounds N        number of restarts of each kind (default 3)
   --seconds N       least duration of the mixed load; the single loads take half (default 20)
-  --memory-mib N    limit the memory and file cache of the member under load (Linux, root)
+  --memory-mib N    limit memory and file cache during the loads, and omit the compaction (Linux, root)
   --data-dir DIR    keep the data in DIR; a later run with the same keys and values skips the fill
   --etcd FILE       also measure this etcd
   --before DIR      also measure the Sagong build of another checkout
@@ -68,7 +67,6 @@ if (dataDir !== undefined) mkdirSync(dataDir, { recursive: true });
 const scratch = mkdtempSync(resolve(dataDir ?? tmpdir(), "sagong-size-"));
 /** @type {import("./size/sized-member.mjs").SizedMember[]} */
 const members = [];
-const limit = memoryMiB === undefined ? undefined : new MemoryLimit(memoryMiB);
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.once(signal, () => void cleanUp().then(() => process.exit(1)));
 }
@@ -113,8 +111,7 @@ async function measure(kind) {
     console.error(`${kind}: first answer ${stop} ms after a stop, ${kill} ms after a kill`);
   }
   console.error(`${kind}: loads`);
-  if (limit) large.limitMemory(limit);
-  const load = await large.runLoad(seconds);
+  const load = await large.runLoad(seconds, memoryMiB);
   return { kind, fill, diskMiB: { afterFill, atEnd: large.diskMiB }, starts, load };
 }
 
@@ -133,5 +130,4 @@ async function createMember(kind, count, folder) {
 async function cleanUp() {
   await Promise.all(members.map((member) => member.stop()));
   rmSync(scratch, { recursive: true, force: true });
-  limit?.remove();
 }

@@ -1,10 +1,12 @@
 // @ts-check
 /** A control group that limits a member's memory together with its file cache (Linux, root). */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 
 export class MemoryLimit {
   #group;
+  #file;
+  #mib;
 
   /** @param {number} mib */
   constructor(mib) {
@@ -12,9 +14,14 @@ export class MemoryLimit {
     const own = /^\d+:memory:(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1];
     const [parent, file] =
       own === undefined ? ["", "memory.max"] : [`/memory${own}`, "memory.limit_in_bytes"];
-    this.#group = `/sys/fs/cgroup${parent}/sagong-size-${process.pid}`;
-    mkdirSync(this.#group);
-    writeFileSync(`${this.#group}/${file}`, `${mib}M`);
+    this.#group = mkdtempSync(`/sys/fs/cgroup${parent}/sagong-size-`);
+    this.#file = `${this.#group}/${file}`;
+    this.#mib = mib;
+  }
+
+  /** The group has no limit before this call, because etcd's start would take many minutes. */
+  enforce() {
+    writeFileSync(this.#file, `${this.#mib}M`);
   }
 
   /** The words before a command that make it run in the group. */

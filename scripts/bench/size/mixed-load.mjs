@@ -12,9 +12,9 @@ const COMPACTION_LIMIT_MS = 3_600_000;
  * until the store has removed the old revisions from its database.
  * @param {import("@sagong/kv/client").EtcdClient} client
  * @param {import("./checked-requests.mjs").CheckedRequests} requests
- * @param {number} seconds
+ * @param {{ seconds: number, compacts: boolean }} options
  */
-export async function runMixedLoad(client, requests, seconds) {
+export async function runMixedLoad(client, requests, { seconds, compacts }) {
   const times = { gets: new Histogram(), puts: new Histogram(), lists: new Histogram() };
   const began = performance.now();
   let isOver = false;
@@ -46,7 +46,7 @@ export async function runMixedLoad(client, requests, seconds) {
         repeat(times.puts, () => requests.overwrite(client)),
       ),
       repeat(times.lists, () => requests.list(client)),
-      compact().then(() => (isOver = true)),
+      (compacts ? compact() : sleep(seconds * 1_000)).then(() => (isOver = true)),
     ]);
   } finally {
     isOver = true;

@@ -39,7 +39,7 @@ const ROWS = [
 
 /** @param {readonly Result[]} results */
 export function reportText(results) {
-  const rows = ROWS.map(([title, unit, figure]) => [
+  const rows = ROWS.filter(([, , figure]) => results.some(figure)).map(([title, unit, figure]) => [
     title,
     ...results.map((result) => formatShortNumber(figure(result))),
     unit,

@@ -8,7 +8,7 @@ import { startAndRead } from "../shared/first-answer.mjs";
 import { withStore } from "../store/measure.mjs";
 import { CheckedRequests } from "./checked-requests.mjs";
 import { fill, readProgress } from "./fill.mjs";
-import { dropFromFileCache } from "./memory-limit.mjs";
+import { dropFromFileCache, MemoryLimit } from "./memory-limit.mjs";
 import { runMixedLoad } from "./mixed-load.mjs";
 import { runSingleLoads } from "./single-loads.mjs";
 
@@ -31,6 +31,8 @@ export class SizedMember {
   #space;
   #requests;
   #progressFile;
+  /** @type {MemoryLimit | undefined} */
+  #limit;
 
   /**
    * @param {import("../shared/clusters.mjs").Kind} kind
@@ -103,16 +105,20 @@ export class SizedMember {
     return { afterStop, afterKill };
   }
 
-  /** Applies from the next start. @param {import("./memory-limit.mjs").MemoryLimit} limit */
-  limitMemory(limit) {
-    dropFromFileCache(this.#member.folder);
-    this.#cluster.launcher = limit.launcher;
-  }
-
-  /** Starts the member, runs the single loads and the mixed one, and stops it. @param {number} seconds */
-  async runLoad(seconds) {
+  /**
+   * Starts the member, runs the single loads and the mixed one, and stops it.
+   * @param {number} seconds
+   * @param {number | undefined} memoryMiB limit after the start
+   */
+  async runLoad(seconds, memoryMiB) {
+    if (memoryMiB !== undefined) {
+      dropFromFileCache(this.#member.folder);
+      this.#limit = new MemoryLimit(memoryMiB);
+      this.#cluster.launcher = this.#limit.launcher;
+    }
     await this.#start();
     const afterStart = this.#memory();
+    this.#limit?.enforce();
     const { result, peak } = await this.#withPeakMemory(async (client) => {
       const requests = {
         get: () => this.#requests.get(client),
@@ -120,14 +126,18 @@ export class SizedMember {
         cachedKey: this.#space.key(0).toString(),
       };
       const alone = await runSingleLoads(this.#cluster, requests, seconds / 2);
-      return { alone, ...(await runMixedLoad(client, this.#requests, seconds)) };
+      // Under a limit, etcd's compaction would read its whole file page by page.
+      const mixed = { seconds, compacts: memoryMiB === undefined };
+      return { alone, ...(await runMixedLoad(client, this.#requests, mixed)) };
     });
     await this.#stopCleanly();
     return { ...result, afterStart, peak };
   }
 
-  stop() {
-    return this.#cluster.stop();
+  async stop() {
+    await this.#cluster.stop();
+    this.#limit?.remove();
+    this.#limit = undefined;
   }
 
   /** The first answer must contain the last acknowledged write. @returns {Promise<Start>} */
