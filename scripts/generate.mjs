@@ -10,11 +10,13 @@ import { fileURLToPath } from "node:url";
 import { descriptorModules } from "./generate/descriptors.mjs";
 import { kubernetesTypes } from "./generate/kubernetes-types.mjs";
 import { protoModules } from "./generate/proto.mjs";
+import { versionModule } from "./generate/version.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const check = process.argv.includes("--check");
 
 let stale = 0;
+write(versionModule());
 write(new Map([...protoModules(), ...descriptorModules(), ...kubernetesTypes()]));
 // The docs are made from the built packages, which include the files that were just written.
 execFileSync(`${root}node_modules/.bin/tsc`, ["-b", root], { stdio: "inherit" });

@@ -325,12 +325,13 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("programs report the version of the packages", () => {
-    const said = /SAGONG_VERSION = "([^"]+)"/.exec(read("packages/base/src/versions.ts"))?.[1];
-    const others = tracked
-      .filter((path) => /^(?:packages\/[^/]+\/)?package\.json$/.test(path))
-      .filter((path) => !read(path).includes(`"version": "${said}"`));
-    expect(others).toEqual([]);
+  it("programs, the changelog and the docs' commands have the version of package.json", () => {
+    expect(SAGONG_VERSION).toBe(readManifest("package.json").version);
+    expect(read("CHANGELOG.md")).toContain(`\n## ${SAGONG_VERSION}\n`);
+    const named = tracked
+      .filter((path) => path.endsWith(".md"))
+      .flatMap((path) => read(path).match(/(?<=sagong-)[\d.]+(?=\.tgz)/g) ?? []);
+    expect(new Set(named)).toEqual(new Set([SAGONG_VERSION]));
   });
 
   it("every dependency is listed in docs/dependencies.md", () => {
@@ -346,26 +347,25 @@ describe("tidy", () => {
   });
 
   it("the sagong package depends on the same library versions that its workspaces were built with", () => {
-    const {
-      dependencies,
-      peerDependencies,
-      version,
-      workspaces = [],
-    } = readManifest("package.json");
+    const { dependencies, peerDependencies, workspaces = [] } = readManifest("package.json");
     const parts = workspaces.map((folder) => readManifest(`${folder}/package.json`));
     const used = new Map(parts.flatMap((part) => Object.entries(part.dependencies ?? {})));
     const faults = Object.entries({ ...dependencies, ...peerDependencies })
-      .filter(([name, range]) => used.get(name) !== range.replace(/^\^/, ""))
+      .filter(([name, range]) => used.has(name) && used.get(name) !== range.replace(/^\^/, ""))
       .map(([name, range]) => `${name} ${range}: its parts use ${used.get(name)}`);
     expect(faults).toEqual([]);
-    expect(new Set([SAGONG_VERSION, ...parts.map((part) => part.version)])).toEqual(
-      new Set([version]),
-    );
   });
 
-  it("the sagong package pins the abstract-level that classic-level is tested with", () => {
-    const { version } = readManifest("node_modules/abstract-level/package.json");
-    expect(readManifest("package.json").dependencies?.["abstract-level"]).toBe(version);
+  it("the sagong package pins each library that it installs, also the indirect ones", () => {
+    const { packages } = JSON.parse(read("package-lock.json"));
+    const rangesOf = (manifest: Record<string, object>): [string, unknown][] =>
+      Object.entries({ ...manifest["dependencies"], ...manifest["optionalDependencies"] });
+    const pins = new Map(rangesOf(JSON.parse(read("package.json"))));
+    const locked = (name: string) => packages[`node_modules/${name}`];
+    const faults = [...pins, ...[...pins.keys()].map(locked).flatMap(rangesOf)]
+      .filter(([name, range]) => (pins.get(name) ?? range) !== locked(name).version)
+      .map(([name]) => `package.json needs "${name}": "${locked(name).version}"`);
+    expect(faults).toEqual([]);
   });
 
   it("each package's README names all of its folders, and names only files that exist", () => {

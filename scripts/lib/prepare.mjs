@@ -70,7 +70,11 @@ function isInstalled(tools) {
   const have = packages(installed);
   return Object.entries(packages(`${root}package-lock.json`)).every(
     ([path, { version, optional, dev }]) =>
-      path === "" || optional || (dev && !tools) || have[path]?.version === version,
+      path === "" ||
+      optional ||
+      (dev && !tools) ||
+      // Workspaces have no versions.
+      (version === undefined ? path in have : have[path]?.version === version),
   );
 }
 

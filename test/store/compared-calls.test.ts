@@ -108,7 +108,9 @@ const NEWER_CALLS: typeof CALLS = [
 
 const OWN_FIELDS: ReadonlySet<string> = new Set(
   `cluster_id member_id raft_term memberID leader raftTerm raftIndex raftAppliedIndex version dbSize dbSizeInUse
-   storageVersion dbSizeQuota downgradeInfo peerURLs clientURLs ID name details error`.split(/\s+/),
+   storageVersion sagongVersion dbSizeQuota downgradeInfo peerURLs clientURLs ID name details error`.split(
+    /\s+/,
+  ),
 );
 const programs = [findTool("etcd"), process.env["SAGONG_ETCD"]].filter(
   (path) => path !== undefined,

@@ -1,5 +1,12 @@
 // Versions
-export { ETCD_API_VERSION, KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "./versions.js";
+export {
+  ETCD_API_VERSION,
+  KUBERNETES_VERSION,
+  SAGONG_BUILD,
+  SAGONG_COMMIT,
+  SAGONG_SHORT_COMMIT,
+  SAGONG_VERSION,
+} from "./versions.js";
 // Programmer errors
 export { AssertionError, assert, assertDefined, unreachable } from "./assert.js";
 // Time and randomness, as parameters

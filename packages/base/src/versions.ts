@@ -1,7 +1,11 @@
 /** Sagong's own version, as in package.json. */
-export const SAGONG_VERSION = "0.1.0";
+export const SAGONG_VERSION: string = "0.2.0"; // `npm run generate` writes it.
 /** Commit that Sagong was built from. The build writes it (`scripts/build/stamp-commit.mjs`); empty outside a git checkout. */
 export const SAGONG_COMMIT = "";
+export const SAGONG_SHORT_COMMIT: string = SAGONG_COMMIT.slice(0, 9);
+/** Version and commit as one semantic version, such as `1.2.3+5074c7942`. */
+export const SAGONG_BUILD: string =
+  SAGONG_VERSION + (SAGONG_SHORT_COMMIT && `+${SAGONG_SHORT_COMMIT}`);
 /**
  * The etcd version whose API and behaviour the store provides. Clients use it to choose features:
  * kube-apiserver refuses some features below 3.5.13, and clientv3 parses it as semver.

@@ -353,11 +353,13 @@ interface CommandInput {
   readonly input: string;
 }
 
-/** Removes etcdctl's log lines and durations. */
+/** Removes etcdctl's log lines, durations, and the field that etcdctl does not know. */
 function normalizeOutcome({ code, out, err }: Outcome): Outcome {
   return {
     code,
-    out: out.replaceAll(/"took":"[^"]*"|"Took" : \S+|took = \S+/g, "TOOK"),
+    out: out
+      .replaceAll(/"took":"[^"]*"|"Took" : \S+|took = \S+/g, "TOOK")
+      .replaceAll(/,"sagongVersion":"[^"]*"/g, ""),
     err: err.replaceAll(/^\{"level":.*\n/gm, "").replaceAll(/^Run 'etcdctl .*\n/gm, ""),
   };
 }

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { watchPodCheck } from "@sagong/apps/doctor";
-import { SAGONG_VERSION } from "@sagong/base";
+import { SAGONG_BUILD } from "@sagong/base";
 import { exitOnRestart, type Io, withActivity } from "@sagong/base/terminal";
 import { RestConnection, RestObjectClient } from "@sagong/client/rest";
 import {
@@ -235,7 +235,7 @@ async function startAgent(
       network: { hasRoutes: !readNetworkList(confDir), encrypt: flags.encrypt },
       clusterDns: settings.clusterDns,
       clusterDomain: settings.dnsDomain,
-      agentVersion: SAGONG_VERSION,
+      agentVersion: SAGONG_BUILD,
       shutdownGraceMs: POD_SHUTDOWN_MS,
       hostEnv: hostEnvironment(io.env),
       registries: containerRuntime.registries,

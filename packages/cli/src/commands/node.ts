@@ -1,7 +1,7 @@
 /** `sagong node`: the node agent. It uses the same certificate as a server and as a client. */
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { type LogLevel, MetricsRegistry, SAGONG_VERSION } from "@sagong/base";
+import { type LogLevel, MetricsRegistry, SAGONG_BUILD } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { connectWithKubeconfig } from "@sagong/client";
 import type { FlagTexts } from "@sagong/client/controller";
@@ -273,7 +273,7 @@ async function start(
       clusterDns: flags.clusterDns,
       clusterDomain: flags.clusterDomain,
       maxPods: flags.maxPods,
-      agentVersion: SAGONG_VERSION,
+      agentVersion: SAGONG_BUILD,
       flags: flagTexts,
       shutdownGraceMs: flags.shutdownGracePeriod,
       shutdownGraceCriticalMs: flags.shutdownGracePeriodCriticalPods,

@@ -29,6 +29,7 @@ import {
 } from "@sagong/kv";
 import { openStoreLog, type StoreLog } from "../daemon/store-log.js";
 import { styleHelp } from "../display/style-help.js";
+import { COMMIT_WORDS } from "./version.js";
 
 const NO_GRPC_PROXY =
   "grpc-proxy is not supported: connect clients to the members, or provide one address for all members with " +
@@ -49,7 +50,7 @@ export async function storeCommand(args: readonly string[], io: Io): Promise<num
       io.out(styleHelp(storeHelp(), styleOf(io)));
       return EXIT_OK;
     case "version":
-      io.out(`sagong store ${SAGONG_VERSION} (etcd API ${ETCD_API_VERSION})\n`);
+      io.out(`sagong store ${SAGONG_VERSION} (etcd API ${ETCD_API_VERSION}) ${COMMIT_WORDS}\n`);
       // Scripts recognize etcd by this line.
       io.out(`etcd Version: ${ETCD_API_VERSION}\n`);
       return EXIT_OK;

@@ -1,13 +1,23 @@
-import { ETCD_API_VERSION, KUBERNETES_VERSION, SAGONG_VERSION } from "@sagong/base";
+import {
+  ETCD_API_VERSION,
+  KUBERNETES_VERSION,
+  SAGONG_COMMIT,
+  SAGONG_SHORT_COMMIT,
+  SAGONG_VERSION,
+} from "@sagong/base";
+
+/** The end of a version line. Scripts and `sagong deploy` of 0.1.0 read the words before it by position. */
+export const COMMIT_WORDS: string = `commit ${SAGONG_SHORT_COMMIT || "unknown"}`;
 
 /** The output of `sagong version`. It ignores all arguments except `-o json`. */
 export function versionText(args: readonly string[]): string {
   if (!/(?:^| )(?:-o[ =]?|--output[ =])json(?: |$)/.test(args.join(" ")))
-    return `sagong ${SAGONG_VERSION} (Kubernetes ${KUBERNETES_VERSION}, etcd API ${ETCD_API_VERSION})\n`;
+    return `sagong ${SAGONG_VERSION} (Kubernetes ${KUBERNETES_VERSION}, etcd API ${ETCD_API_VERSION}) ${COMMIT_WORDS}\n`;
   const versions = {
     sagong: SAGONG_VERSION,
     kubernetes: KUBERNETES_VERSION,
     etcdApi: ETCD_API_VERSION,
+    commit: SAGONG_COMMIT,
   };
   return `${JSON.stringify(versions, undefined, 4)}\n`;
 }

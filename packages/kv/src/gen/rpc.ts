@@ -2456,6 +2456,7 @@ export interface StatusResponse {
   readonly storageVersion: string;
   readonly dbSizeQuota: number;
   readonly downgradeInfo: DowngradeInfo | undefined;
+  readonly sagongVersion: string;
 }
 
 function createStatusResponse(fields: Partial<StatusResponse> = {}): StatusResponse {
@@ -2473,6 +2474,7 @@ function createStatusResponse(fields: Partial<StatusResponse> = {}): StatusRespo
     storageVersion: fields.storageVersion ?? "",
     dbSizeQuota: fields.dbSizeQuota ?? 0,
     downgradeInfo: fields.downgradeInfo,
+    sagongVersion: fields.sagongVersion ?? "",
   };
 }
 
@@ -2490,6 +2492,7 @@ function writeStatusResponse(message: StatusResponse, writer: Writer): void {
   if (message.storageVersion !== "") { writer.uint32(90); writer.string(message.storageVersion); }
   if (message.dbSizeQuota !== 0) { writer.uint32(96); writer.int64(message.dbSizeQuota); }
   if (message.downgradeInfo !== undefined) { writer.uint32(106); writer.message(DowngradeInfo, message.downgradeInfo); }
+  if (message.sagongVersion !== "") { writer.uint32(8002); writer.string(message.sagongVersion); }
 }
 
 function readStatusResponse(reader: Reader, end: number): StatusResponse {
@@ -2506,6 +2509,7 @@ function readStatusResponse(reader: Reader, end: number): StatusResponse {
   let storageVersion_: string = "";
   let dbSizeQuota_: number = 0;
   let downgradeInfo_: DowngradeInfo | undefined = undefined;
+  let sagongVersion_: string = "";
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -2522,10 +2526,11 @@ function readStatusResponse(reader: Reader, end: number): StatusResponse {
       case 90: storageVersion_ = reader.string(); break;
       case 96: dbSizeQuota_ = reader.int64(); break;
       case 106: downgradeInfo_ = reader.message(DowngradeInfo); break;
+      case 8002: sagongVersion_ = reader.string(); break;
       default: reader.skip(tag);
     }
   }
-  return { header: header_, version: version_, dbSize: dbSize_, leader: leader_, raftIndex: raftIndex_, raftTerm: raftTerm_, raftAppliedIndex: raftAppliedIndex_, errors: errors_, dbSizeInUse: dbSizeInUse_, isLearner: isLearner_, storageVersion: storageVersion_, dbSizeQuota: dbSizeQuota_, downgradeInfo: downgradeInfo_ };
+  return { header: header_, version: version_, dbSize: dbSize_, leader: leader_, raftIndex: raftIndex_, raftTerm: raftTerm_, raftAppliedIndex: raftAppliedIndex_, errors: errors_, dbSizeInUse: dbSizeInUse_, isLearner: isLearner_, storageVersion: storageVersion_, dbSizeQuota: dbSizeQuota_, downgradeInfo: downgradeInfo_, sagongVersion: sagongVersion_ };
 }
 
 export const StatusResponse: MessageType<StatusResponse> = messageType("etcdserverpb.StatusResponse", {

@@ -3,7 +3,7 @@
  * Membership changes, alarms and downgrades go through the log. Reported sizes refer to this member
  * only.
  */
-import { type Clock, ETCD_API_VERSION, type Histogram } from "@sagong/base";
+import { type Clock, ETCD_API_VERSION, type Histogram, SAGONG_BUILD } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
@@ -142,6 +142,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
       header: this.#parts.header(store.revision),
       version: ETCD_API_VERSION,
       storageVersion: ETCD_API_VERSION,
+      sagongVersion: SAGONG_BUILD,
       dbSize: quota.sizeBytes,
       dbSizeInUse: quota.sizeBytes,
       dbSizeQuota: quotaBytes,

@@ -137,7 +137,8 @@ export function nodeStatus(facts: NodeFacts, input: NodeStatusInput): NonNullabl
       operatingSystem: system.operatingSystem,
       architecture: system.architecture,
       containerRuntimeVersion: system.runtimeVersion,
-      kubeletVersion: `v${KUBERNETES_VERSION}+sagong.${system.agentVersion}`,
+      // Clients parse this as a semantic version, which has only one plus sign.
+      kubeletVersion: `v${KUBERNETES_VERSION}+sagong.${system.agentVersion.replace("+", ".")}`,
       // Kubernetes no longer sets this field (KEP-4004), and there is no kube-proxy.
       kubeProxyVersion: "",
     },

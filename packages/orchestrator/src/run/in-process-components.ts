@@ -7,7 +7,14 @@ import { join } from "node:path";
 import type { User } from "@sagong/api";
 import { controllerUser } from "@sagong/api/access";
 import { type RunningApiServer, startApiServer } from "@sagong/apiserver";
-import { type Clock, type Logger, MetricsRegistry, type Random } from "@sagong/base";
+import {
+  type Clock,
+  type Logger,
+  MetricsRegistry,
+  type Random,
+  SAGONG_BUILD,
+  SAGONG_VERSION,
+} from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
 import {
   type ComponentServer,
@@ -20,7 +27,6 @@ import {
   type NodeRangeSettings,
   startControllerManager,
 } from "@sagong/controllers";
-import { SAGONG_VERSION } from "@sagong/kv";
 import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
 import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
 import { CNI_BIN_DIRS, hostSecrets, openNodeRuntime, readNetworkList } from "@sagong/node/runtime";
@@ -146,7 +152,7 @@ export async function runNode(
             apiServer: { host: HOST, port: Number(new URL(api.url).port) },
           }),
       clusterDns: layout.podDns === undefined ? undefined : [layout.podDns],
-      agentVersion: SAGONG_VERSION,
+      agentVersion: SAGONG_BUILD,
       flags: componentFlags(layout, node.name),
       shutdownGraceMs: shutdownMs(layout),
       registries: layout.containerRuntime.registries,

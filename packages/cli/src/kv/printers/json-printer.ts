@@ -225,7 +225,7 @@ function hexMember(of: Member): Fields {
   return { ...member(of), ID: unpaddedHex(of.id) };
 }
 
-/** Fields that etcdctl 3.4 and 3.5 know. Later fields are omitted, because existing scripts do not expect them. */
+/** Fields that etcdctl 3.4 and 3.5 know, and Sagong's version. */
 function status(of: StatusResponse): Fields {
   return {
     header: header(of.header),
@@ -238,6 +238,7 @@ function status(of: StatusResponse): Fields {
     errors: omitEmpty(of.errors),
     dbSizeInUse: omitEmpty(of.dbSizeInUse),
     isLearner: omitEmpty(of.isLearner),
+    sagongVersion: omitEmpty(of.sagongVersion),
   };
 }
 

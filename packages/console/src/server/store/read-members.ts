@@ -75,7 +75,8 @@ export function describeMembers(
     const role = isLearner ? "learner" : id === latest?.leader ? "leader" : "follower";
     const member = { id: id.toString(16), name, role } as const;
     if (answer instanceof Error) return { ...member, problems: [answer.message] };
-    const { version, raftTerm: term, raftIndex, dbSize, dbSizeInUse, errors } = answer;
+    const { sagongVersion, raftTerm: term, raftIndex, dbSize, dbSizeInUse, errors } = answer;
+    const version = sagongVersion || answer.version;
     // Members answer one after another, so a follower may even be ahead.
     const lag = leader && Math.max(0, leader.raftIndex - raftIndex);
     return {

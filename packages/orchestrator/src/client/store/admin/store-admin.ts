@@ -40,7 +40,10 @@ export interface MemberStatus {
   /** Undefined if there is no leader. */
   readonly leader: bigint | undefined;
   readonly isLearner: boolean;
+  /** Version of etcd's API. */
   readonly version: string;
+  /** Sagong's version and commit, such as `1.2.3+5074c7942`. Undefined for etcd and for Sagong 0.1.0. */
+  readonly sagongVersion?: string | undefined;
   readonly revision: number;
   readonly term: number;
   /** `size` is the database's total size in bytes. `sizeInUse` is the part that holds data. */
@@ -113,6 +116,7 @@ export class EtcdAdmin implements StoreAdmin {
       leader: leader === 0n ? undefined : leader,
       isLearner,
       version,
+      sagongVersion: status.sagongVersion || undefined,
       revision: header?.revision ?? 0,
       term: status.raftTerm,
       size: status.dbSize,
