@@ -134,6 +134,14 @@ export class BlockFiles {
     return bytes;
   }
 
+  /** Like `readSync`, on another thread. */
+  async fetch(reference: BlockReference): Promise<Uint8Array> {
+    const { file } = this.#fileOf(reference);
+    const bytes = new Uint8Array(reference.length);
+    expectBytes(await file.read([bytes], reference.offset), [reference]);
+    return bytes;
+  }
+
   /** Returns the blocks in the same order. Reads adjacent blocks at once. Rejects with the errors of `readSync`. */
   async read(references: readonly BlockReference[]): Promise<Uint8Array[]> {
     const runs: Promise<Uint8Array[]>[] = [];

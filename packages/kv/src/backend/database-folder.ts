@@ -154,6 +154,22 @@ export class DatabaseFolder {
     return reference ? this.#files.readSync(reference) : value;
   }
 
+  /**
+   * Like `get`, on another thread. The reference to a large block is still read on this thread.
+   * References are so small that the kernel's cache keeps them.
+   */
+  async fetch(name: string, key: Uint8Array, length: number): Promise<Uint8Array | undefined> {
+    if (this.#isLarge(key, { length }) || this.#staged.find(name)) {
+      const value = this.#valueOf(name, key);
+      const reference = referenceIn(key, value);
+      return reference ? await this.#files.fetch(reference) : value;
+    }
+    // classic-level's `get` would hold a snapshot while it waits (level-versions.ts).
+    for await (const [pair] of this.scan({ gte: key, lt: Uint8Array.of(...key, 0) }))
+      return pair?.[1];
+    return undefined;
+  }
+
   /** The value that LevelDB holds or will hold after the next `write`. */
   #valueOf(name: string, key: Uint8Array): Uint8Array | undefined {
     const staged = this.#staged.find(name);
@@ -273,7 +289,7 @@ export class DatabaseFolder {
     if (this.#withheld && !this.indexFiles.isIncomplete) this.#set(this.#withheld);
   }
 
-  #isLarge(key: Uint8Array, { length }: Uint8Array): boolean {
+  #isLarge(key: Uint8Array, { length }: { readonly length: number }): boolean {
     return length >= (this.#place.blockFiles?.blockBytesMin ?? SMALL_BYTES) && isBlockKey(key);
   }
 

@@ -59,6 +59,7 @@ export interface DatabaseFile {
   /** Fills the parts one after another. Returns the number of bytes that were read. */
   read(parts: readonly Uint8Array[], position: number): Promise<number>;
   readSync(bytes: Uint8Array, position: number): number;
+  /** Waits for the reads that have begun. */
   close(): Promise<void>;
 }
 

@@ -11,7 +11,7 @@
  *    Meanwhile the database has no record of the index (database-folder.ts), so a start builds it again.
  */
 import { errorText, totalByteLength } from "@sagong/base";
-import type { IndexFiles, Pair } from "../mvcc/backend.js";
+import type { FileSpan, IndexFiles, Pair } from "../mvcc/backend.js";
 import { BackendError } from "./backend-error.js";
 import type { DatabaseFile, DatabaseFiles } from "./databases.js";
 import type { DiskBudget } from "./disk-budget.js";
@@ -128,7 +128,7 @@ export class DiskIndexFiles implements IndexFiles {
   }
 
   /** Returns fewer bytes if the file is too short. Throws `BackendError` if it cannot be read. */
-  read(number: number, { offset, length }: { offset: number; length: number }): Uint8Array {
+  read(number: number, { offset, length }: FileSpan): Uint8Array {
     const file = this.#files.get(number);
     if (!file)
       throw new BackendError(`index file ${nameOf(number)} is missing`, { isDamage: true });
@@ -138,8 +138,7 @@ export class DiskIndexFiles implements IndexFiles {
         const count = file.handle.readSync(bytes, offset);
         return count === length ? bytes : bytes.subarray(0, count);
       } catch (error) {
-        const why = `Cannot read index file ${nameOf(number)}: ${errorText(error)}`;
-        throw new BackendError(why, { cause: error });
+        throw readError(number, error);
       }
     }
     let at = offset - file.writtenBytes;
@@ -149,6 +148,17 @@ export class DiskIndexFiles implements IndexFiles {
       at -= chunk.length;
     }
     return new Uint8Array(0);
+  }
+
+  async fetch(number: number, place: FileSpan): Promise<Uint8Array> {
+    const file = this.#files.get(number);
+    if (!file?.handle || place.offset >= file.writtenBytes) return this.read(number, place);
+    const bytes = new Uint8Array(place.length);
+    try {
+      return bytes.subarray(0, await file.handle.read([bytes], place.offset));
+    } catch (error) {
+      throw readError(number, error);
+    }
   }
 
   // ── Writing: one call at a time ──────────────────────────────────────────────────────────────
@@ -265,6 +275,12 @@ async function* readParts(files: readonly IndexFile[]): AsyncGenerator<readonly 
       yield toFileParts(number, offset, bytes.subarray(0, count));
     }
   }
+}
+
+function readError(number: number, cause: unknown): BackendError {
+  return new BackendError(`Cannot read index file ${nameOf(number)}: ${errorText(cause)}`, {
+    cause,
+  });
 }
 
 function nameOf(number: number): string {

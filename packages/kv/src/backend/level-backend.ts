@@ -45,7 +45,7 @@ import {
   removeQuarantined,
   writeSnapshot,
 } from "./open-folder.js";
-import { PendingBatch } from "./pending-batch.js";
+import { PendingBatch, type Write } from "./pending-batch.js";
 import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
 import { SpaceReclaimer } from "./space-reclaimer.js";
 
@@ -154,18 +154,35 @@ export class LevelBackend implements StateMedium {
   /** Throws `BackendError` if the database cannot be read. */
   get(key: Uint8Array): Uint8Array | undefined {
     const name = toBinaryString(key);
-    const write = this.#open.find(name) ?? this.#waiting.find(name) ?? this.#writing.find(name);
+    const write = this.#findPending(name);
     if (write) return write.value;
     try {
       return this.#folder.get(name, key);
     } catch (error) {
-      // The database is closed, and the caller did not wait for the new one.
-      if (this.#isSwapping) throw error;
-      const why = errorText(error);
-      throw new BackendError(`Cannot read the database in ${this.#options.dir}: ${why}`, {
-        cause: error,
-      });
+      throw this.#readError(error);
     }
+  }
+
+  async fetch(key: Uint8Array, length = 0): Promise<Uint8Array | undefined> {
+    const name = toBinaryString(key);
+    const write = this.#findPending(name);
+    if (write) return write.value;
+    try {
+      return await this.#folder.fetch(name, key, length);
+    } catch (error) {
+      throw this.#readError(error);
+    }
+  }
+
+  #findPending(name: string): Write | undefined {
+    return this.#open.find(name) ?? this.#waiting.find(name) ?? this.#writing.find(name);
+  }
+
+  #readError(cause: unknown): unknown {
+    // The database is closed, and the caller did not wait for the new one.
+    if (this.#isSwapping) return cause;
+    const why = errorText(cause);
+    return new BackendError(`Cannot read the database in ${this.#options.dir}: ${why}`, { cause });
   }
 
   put(key: Uint8Array, value: Uint8Array): void {

@@ -1,5 +1,5 @@
 import { concatBytes, EMPTY_BYTES, totalByteLength } from "@sagong/base";
-import type { IndexFiles } from "../mvcc/backend.js";
+import type { FileSpan, IndexFiles } from "../mvcc/backend.js";
 
 /** The files of the key index, for backends in memory. */
 export class MemoryIndexFiles implements IndexFiles {
@@ -27,8 +27,12 @@ export class MemoryIndexFiles implements IndexFiles {
     this.#unsealed.delete(file);
   }
 
-  read(file: number, { offset, length }: { offset: number; length: number }): Uint8Array {
+  read(file: number, { offset, length }: FileSpan): Uint8Array {
     return (this.sealed.get(file) ?? EMPTY_BYTES).subarray(offset, offset + length);
+  }
+
+  async fetch(file: number, place: FileSpan): Promise<Uint8Array> {
+    return this.read(file, place);
   }
 
   remove(file: number): void {

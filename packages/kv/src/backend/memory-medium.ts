@@ -24,6 +24,10 @@ export class MemoryMedium implements StateMedium {
     return this.#values.get(toBinaryString(key));
   }
 
+  async fetch(key: Uint8Array): Promise<Uint8Array | undefined> {
+    return this.get(key);
+  }
+
   put(key: Uint8Array, value: Uint8Array): void {
     this.delete(key);
     this.#values.set(toBinaryString(key), value);

@@ -5,6 +5,11 @@
  */
 export interface Backend {
   get(key: Uint8Array): Uint8Array | undefined;
+  /**
+   * Like `get`, on another thread. Later writes do not affect the result. `length` is the expected
+   * size of a block, which tells where it is stored.
+   */
+  fetch(key: Uint8Array, length?: number): Promise<Uint8Array | undefined>;
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
   /** Ends the batch: either all writes since the last commit reach the disk or none of them. */
@@ -26,6 +31,11 @@ export interface BackendSpace {
   readonly mergeBytesMax: number;
 }
 
+export interface FileSpan {
+  readonly offset: number;
+  readonly length: number;
+}
+
 /** The files of the key index. Each file is written once, from its beginning to its end. */
 export interface IndexFiles {
   readonly space?: BackendSpace | undefined;
@@ -38,7 +48,9 @@ export interface IndexFiles {
   /** Ends the file. It reaches the disk before a record that refers to it. */
   seal(file: number): void;
   /** Reads from a sealed file. The bytes must have been appended in one call. */
-  read(file: number, place: { readonly offset: number; readonly length: number }): Uint8Array;
+  read(file: number, place: FileSpan): Uint8Array;
+  /** Like `read`, on another thread. A later removal of the file does not affect the result. */
+  fetch(file: number, place: FileSpan): Promise<Uint8Array>;
   /** Removes the file after the next batch has reached the disk. */
   remove(file: number): void;
 }

@@ -205,13 +205,15 @@ export class VersionLog implements DeferredWriter {
   }
 
   /** Reads a block from the database. Throws `DamagedDatabaseError`. */
-  read({ first, checksum }: BlockEntry): VersionBlock {
-    const bytes = this.#backend.get(blockKey(first.main, first.sub));
-    if (bytes === undefined) throw missingValueError(first);
-    this.readBytes += bytes.length;
-    const block = VersionBlock.read(bytes, first);
-    if (block.checksum === checksum) return block;
-    throw new DamagedDatabaseError(`the block at revision ${first.main}.${first.sub} is outdated`);
+  read(entry: BlockEntry): VersionBlock {
+    this.readBytes += entry.bytes;
+    return decodeBlock(entry, this.#backend.get(blockKey(entry.first.main, entry.first.sub)));
+  }
+
+  /** Like `read`, on another thread. */
+  async fetch(entry: BlockEntry): Promise<VersionBlock> {
+    const { first, bytes } = entry;
+    return decodeBlock(entry, await this.#backend.fetch(blockKey(first.main, first.sub), bytes));
   }
 
   /** Returns the versions on a block's dead list. Throws `DamagedDatabaseError`. */
@@ -277,6 +279,13 @@ export class VersionLog implements DeferredWriter {
       yield (this.#pending[i] as PendingBlock).block; // The index is in range.
     }
   }
+}
+
+function decodeBlock({ first, checksum }: BlockEntry, bytes: Uint8Array | undefined): VersionBlock {
+  if (bytes === undefined) throw missingValueError(first);
+  const block = VersionBlock.read(bytes, first);
+  if (block.checksum === checksum) return block;
+  throw new DamagedDatabaseError(`the block at revision ${first.main}.${first.sub} is outdated`);
 }
 
 /** Returns the position of the first version at or after a revision. */
