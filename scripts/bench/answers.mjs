@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { bundleProgram } from "../build/bundled-program.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
+import { writeJson } from "../lib/write-json.mjs";
 import { median } from "./shared/statistics.mjs";
 
 const HELP = `npm run bench -- answers [flags]
@@ -19,6 +20,7 @@ const HELP = `npm run bench -- answers [flags]
   --namespaces N  number of namespaces (default 50)
   --runs N        runs of each command (default 5)
   --keep          keep the server until Ctrl-C, for profiling
+  --json FILE     write the seconds of each command to FILE
   --no-build      use the existing build`;
 
 const { flags } = readCommandLine(HELP, {
@@ -26,6 +28,7 @@ const { flags } = readCommandLine(HELP, {
   namespaces: { type: "whole", default: 50 },
   runs: { type: "whole", default: 5, min: 0 },
   keep: { type: "boolean" },
+  json: { type: "string" },
   "no-build": { type: "boolean" },
 });
 if (!flags["no-build"]) prepare();
@@ -48,6 +51,8 @@ const COMMANDS = [
 const ABOUT_BROKEN = ["why pod/too-large", "why pod/too-large --nodes", "why service/misspelt"];
 const PRINT_CPU = `data:text/javascript,process.on("exit", () => console.error(JSON.stringify(process.cpuUsage())))`;
 
+/** @type {Record<string, number>} */
+const cpuSeconds = {};
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-answers-`);
 const kubeconfig = `${folder}/kubeconfig`;
 const server = await BenchmarkServer.start({ folder, profile: undefined, checkout: undefined }, 1);
@@ -61,6 +66,7 @@ try {
   const admin = connectAsAdmin(kubeconfig, realClock()).client;
   await createBrokenObjects(admin, "team-0").finally(() => admin.close());
   for (const command of ABOUT_BROKEN) await printMedian(command);
+  writeJson(flags.json, { pods: flags.pods, namespaces: flags.namespaces, cpuSeconds });
   if (flags.keep) await once(process, "SIGINT");
 } finally {
   await server.stop();
@@ -71,7 +77,9 @@ try {
 async function printMedian(command) {
   const seconds = [];
   for (let run = 0; run < flags.runs; run++) seconds.push(await measureCpuSeconds(command));
-  if (flags.runs > 0) console.log(`${command.padEnd(26)} ${median(seconds).toFixed(2)} s`);
+  if (flags.runs === 0) return;
+  cpuSeconds[command] = median(seconds);
+  console.log(`${command.padEnd(26)} ${median(seconds).toFixed(2)} s`);
 }
 
 /** Rejects if the command fails. @param {string} command */

@@ -14,6 +14,7 @@ const HELP = `npm run bench -- limits [flags]
 
   --only TEXT     only rows whose name contains the text; may be given several times
   --record        write the run to docs/bench/limits.json, from which npm run generate makes a table
+  --json FILE     write the run to FILE instead
   --before DIR    measure the build of another checkout
   --profile DIR   write CPU profiles of the API server and the store to DIR
   --no-build      use the existing build
@@ -25,6 +26,7 @@ const { flags } = readCommandLine(HELP, {
   record: { type: "boolean" },
   before: { type: "string" },
   profile: { type: "string" },
+  json: { type: "string" },
   "no-build": { type: "boolean" },
 });
 if (flags.record && (flags.only || flags.before))
@@ -56,7 +58,7 @@ try {
 } finally {
   await server.stop();
 }
-if (flags.record) {
+if (flags.record || flags.json !== undefined) {
   const date = new Date().toISOString().slice(0, 10);
   record({
     machine: machineFacts({ date, folder, etcd: "etcd" }),
@@ -76,5 +78,5 @@ function record(run) {
   const roundNumbers = (/** @type {string} */ _key, /** @type {unknown} */ value) =>
     typeof value === "number" ? Number(value.toFixed(1)) : value;
   const text = JSON.stringify(run, roundNumbers, 2);
-  writeFileSync(`${root}docs/bench/limits.json`, `${text}\n`);
+  writeFileSync(flags.json ?? `${root}docs/bench/limits.json`, `${text}\n`);
 }

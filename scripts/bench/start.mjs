@@ -12,18 +12,21 @@ import { tmpdir } from "node:os";
 import { median } from "./shared/statistics.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
+import { writeJson } from "../lib/write-json.mjs";
 import { measure } from "../verify/soak/measure.mjs";
 
 const HELP = `npm run bench -- start [flags]
 
   --rounds N       number of starts of each kind (default 3)
   --idle N         seconds without work before the memory is measured (default 30)
-  --port-offset N  number to add to every port (default 3000)`;
+  --port-offset N  number to add to every port (default 3000)
+  --json FILE      write the main figures of each kind to FILE`;
 
 const { flags } = readCommandLine(HELP, {
   rounds: { type: "whole", default: 3 },
   idle: { type: "whole", default: 30, min: 0 },
   "port-offset": { type: "whole", default: 3_000, min: 0 },
+  json: { type: "string" },
 });
 prepare();
 run(["scripts/build/bundle.mjs"]); // Builds the package as programs import it.
@@ -60,6 +63,14 @@ row("a second cluster beside it", ofObjects("secondMs"));
 row("both stopped", ofObjects("stopMs"));
 row("memory of the test's process", ofObjects("memoryBytes") / MEBIBYTE, "MiB");
 row("more for the second cluster", ofObjects("secondBytes") / MEBIBYTE, "MiB");
+const clusters = [
+  {
+    name: "startCluster()",
+    readyMs: ofObjects("readyMs"),
+    runningMs: ofObjects("runningMs"),
+    memoryMiB: ofObjects("memoryBytes") / MEBIBYTE,
+  },
+];
 
 for (const single of [false, true]) {
   const first = await start(single, CACHE_WAIT_MS);
@@ -70,18 +81,23 @@ for (const single of [false, true]) {
     console.error(`round ${round}: ready after ${results.at(-1)?.readyMs.toFixed(0)} ms`);
   }
   const memory = results.map((result) => Object.entries(result.memory));
-  console.log(`\nsagong start${single ? " --single" : ""}`);
+  const command = `sagong start${single ? " --single" : ""}`;
+  const readyMs = median(results.map((result) => result.readyMs));
+  const runningMs = median(results.map((result) => result.runningMs));
+  console.log(`\n${command}`);
   row("first answer of the API server", median(results.map(({ answerMs }) => answerMs)));
   row("ready, first start after a build", first.readyMs);
-  row("ready", median(results.map(({ readyMs }) => readyMs)));
-  row("first Running pod", median(results.map(({ runningMs }) => runningMs)));
+  row("ready", readyMs);
+  row("first Running pod", runningMs);
   for (const [name] of memory[0] ?? []) {
     const values = results.map((result) => result.memory[name] ?? Number.NaN);
     row(`memory of ${name}`, median(values), "MiB");
   }
   const sums = memory.map((parts) => parts.reduce((sum, [, mebibytes]) => sum + mebibytes, 0));
   row("memory of all processes", median(sums), "MiB");
+  clusters.push({ name: command, readyMs, runningMs, memoryMiB: median(sums) });
 }
+writeJson(flags.json, clusters);
 
 /**
  * Runs a program of this repository and returns its output.

@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { bundleProgram } from "../build/bundled-program.mjs";
 import { root } from "../lib/prepare.mjs";
+import { writeJson } from "../lib/write-json.mjs";
 import { formatReport } from "./format-report.mjs";
 import { recordLoad } from "./record-load.mjs";
 import { failedRun } from "./result-reporter.mjs";
@@ -78,9 +79,24 @@ export async function runTests(suite) {
   const logs = hasPassed ? undefined : `${folder}/logs`;
   const report = formatReport(files, { seconds, notRun, seed, logs });
   console.log(report);
+  addToTotals(process.env["TEST_TOTALS"], files);
   if (hasPassed) rmSync(folder, { recursive: true, force: true });
   else writeFileSync(`${logs}/report.txt`, `${report}\n`);
   return { hasPassed, files, seed, logs };
+}
+
+/** Adds a run to the JSON file of a release's step. @param {string | undefined} path @param {Run["files"]} files */
+function addToTotals(path, files) {
+  if (path === undefined) return;
+  const totals = existsSync(path)
+    ? JSON.parse(readFileSync(path, "utf8"))
+    : { passed: 0, skipped: 0, failures: [] };
+  for (const { passed, skipped, failures } of files) {
+    totals.passed += passed;
+    totals.skipped += skipped;
+    totals.failures.push(...failures);
+  }
+  writeJson(path, totals);
 }
 
 /**
@@ -96,6 +112,7 @@ async function runVitest({ words, seed, isQuiet, hasOnlyStandardPrograms }, fold
     TEST_LOGS: `${folder}/logs`,
     TEST_RESULTS: results,
     TEST_SEED: seed,
+    TEST_TOTALS: undefined, // Some tests run tests themselves.
     ...(hasOnlyStandardPrograms ? { PATH: linkStandardPrograms(`${folder}/bin`) } : {}),
   };
   const args = [

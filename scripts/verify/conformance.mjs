@@ -9,8 +9,14 @@ import { availableParallelism, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
+import { writeJson } from "../lib/write-json.mjs";
 import { loadExceptions } from "./conformance/exceptions.mjs";
-import { formatTable, isConformant, classifyResults } from "./conformance/report.mjs";
+import {
+  formatTable,
+  isConformant,
+  classifyResults,
+  summarizeRows,
+} from "./conformance/report.mjs";
 import { describeMissingRequirement } from "./conformance/requirements.mjs";
 import { listWideTests, queryTestProgram, runTests } from "./conformance/run.mjs";
 import { selectTests } from "./conformance/tests.mjs";
@@ -34,6 +40,7 @@ const HELP = `npm run conformance -- --binary FILE [flags]
   --images DIR     folder that keeps the test images; if it exists, they are used as they are
   --workers N      number of parallel tests (default: three per processor)
   --results DIR    folder for the logs, the reports and pulled images (default .conformance)
+  --json FILE      write the number of tests with each result, and the reasons of failures, to FILE
   --no-build       use the existing build
 
 Exit code 1 if a test failed for a reason that scripts/verify/conformance does not list, or hung.`;
@@ -49,6 +56,7 @@ const { flags } = readCommandLine(HELP, {
   programs: { type: "string" },
   workers: { type: "whole", default: 3 * availableParallelism() },
   results: { type: "string", default: `${root}.conformance` },
+  json: { type: "string" },
   "no-build": { type: "boolean" },
 });
 if (flags.binary === undefined) exitWithUsageError("--binary: expected Kubernetes' e2e.test");
@@ -125,6 +133,7 @@ try {
 }
 const rows = classifyResults(selected, results, findException);
 console.log(`\n${formatTable(rows)}`);
+writeJson(flags.json, summarizeRows(rows));
 process.exitCode = isConformant(rows) ? 0 : 1;
 
 function listConformanceTests() {

@@ -3,19 +3,21 @@
 import { bundleProgram } from "../build/bundled-program.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
+import { writeJson } from "../lib/write-json.mjs";
 
-const HELP = `npm run verify -- deploy [--verbose] [STEP …]
+const HELP = `npm run verify -- deploy [--verbose] [--json FILE] [STEP …]
 
   Deploys PostgreSQL, a migration, an API and nginx to bare servers with Debian 11, 12 and 13, made of namespaces.
   Then it releases under load, breaks releases, restarts and loses servers, and upgrades from the last release.
   Each step prints its figures. Needs Linux, root and \`npm run tools\`. Takes about half an hour.
 
   STEP       a name from test/deploy/journey/steps.ts (default: all). The first step of its journey always runs
+  --json     write the result of each step to FILE
   --verbose  print each command with its output, and each failed request`;
 
 const { flags, words } = readCommandLine(
   HELP,
-  { verbose: { type: "boolean" } },
+  { verbose: { type: "boolean" }, json: { type: "string" } },
   { mayHaveWords: true },
 );
 prepare();
@@ -50,5 +52,7 @@ for (const { versions, steps } of JOURNEYS) {
   }
   await close();
 }
-console.log(`${results.filter(Boolean).length} of ${results.length} steps passed`);
-process.exitCode = results.every(Boolean) && !isInterrupted ? 0 : 1;
+writeJson(flags.json, results);
+const passed = results.filter(({ hasPassed }) => hasPassed).length;
+console.log(`${passed} of ${results.length} steps passed`);
+process.exitCode = passed === results.length && !isInterrupted ? 0 : 1;

@@ -8,6 +8,7 @@ import module from "node:module";
 import { availableParallelism } from "node:os";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
+import { writeJson } from "../lib/write-json.mjs";
 
 const HELP = `npm run verify -- simulate-mutants [flags]
 
@@ -16,6 +17,7 @@ const HELP = `npm run verify -- simulate-mutants [flags]
   --seeds K       maximum number of runs per mutant (default 60)
   --minutes M     maximum real time per mutant (default 1)
   --jobs N        number of parallel mutants (default: number of processors)
+  --json FILE     write the verdict of each mutant to FILE
   --no-build      use the existing build
 `;
 
@@ -25,6 +27,7 @@ const { flags } = readCommandLine(HELP, {
   seeds: { type: "whole", default: 60 },
   minutes: { type: "number", default: 1 },
   jobs: { type: "whole", default: availableParallelism() },
+  json: { type: "string" },
   "no-build": { type: "boolean" },
 });
 if (typeof module.register !== "function") {
@@ -58,6 +61,7 @@ const hunted = await testAllMutants(flags.jobs);
 console.log(renderMutantTable(hunted));
 for (const { class: name, reason } of ETCD_NOT_COVERED)
   console.log(`not covered: ${name}: ${reason}`);
+writeJson(flags.json, Object.fromEntries(hunted.map((one) => [one.mutant.name, one.verdict.kind])));
 process.exit(hunted.every(({ verdict }) => verdict.kind === "caught") ? 0 : 1);
 
 function chosenMutants() {

@@ -4,12 +4,14 @@ import { readFileSync } from "node:fs";
 import { format } from "oxfmt";
 import { storeFlagsPage } from "../../../packages/kv/dist/config/store-flags-page.js";
 import { root } from "../../lib/prepare.mjs";
+import { readRecord } from "../../verify/release/record.mjs";
 import { commandsPage } from "./commands-page.mjs";
 import { chartFiles, figureSections } from "./figures.mjs";
 import { libraryPages } from "./library-pages.mjs";
 import { withSections } from "./markdown.mjs";
 import { mutantsPage } from "./mutants-page.mjs";
 import { namesPage } from "./names-page.mjs";
+import { recordPage } from "./record-page.mjs";
 
 const PAGES_WITH_FIGURES = [
   "docs/reference/performance.md",
@@ -19,10 +21,12 @@ const PAGES_WITH_FIGURES = [
 
 /** Returns path → formatted text, and writes nothing. */
 export async function docPages() {
+  const record = readRecord(root);
   const pages = libraryPages()
     .set("docs/reference/commands.md", await commandsPage())
     .set("docs/reference/flags.md", storeFlagsPage())
     .set("docs/reference/names.md", namesPage())
+    .set("docs/reference/release-record.md", recordPage(record))
     .set("docs/contribute/mutants.md", mutantsPage());
   const figures = figureSections();
   for (const path of PAGES_WITH_FIGURES) pages.set(path, withSections(read(path), figures));

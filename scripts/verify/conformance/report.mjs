@@ -64,6 +64,15 @@ export function formatTable(rows) {
   return [...lines, "", `${rows.length} tests: ${sum}`].join("\n");
 }
 
+/** Returns the number of tests by verdict, and the tests that ran and did not pass. @param {readonly Row[]} rows */
+export function summarizeRows(rows) {
+  const counts = ORDER.map((one) => [one, rows.filter(({ verdict }) => verdict === one).length]);
+  return {
+    counts: /** @type {Record<Verdict, number>} */ (Object.fromEntries(counts)),
+    failures: rows.filter(({ verdict }) => ["explained", "failed", "hung"].includes(verdict)),
+  };
+}
+
 /** @param {Row} row */
 function formatRow({ name, verdict, seconds, reason }) {
   const line = `${verdict.padEnd(9)} ${seconds.toFixed(0).padStart(4)} s  ${name}`;

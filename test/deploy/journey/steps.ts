@@ -1,5 +1,6 @@
 /** The steps of `npm run verify -- deploy`, in their order. */
 import { inspect } from "node:util";
+import { errorText } from "@sagong/base";
 import type { DebianVersion } from "../support/bare-debian.js";
 import { besideProduction, dayTwo } from "./day-two.js";
 import {
@@ -55,13 +56,18 @@ export const JOURNEYS: readonly {
   { versions: { c: 13 }, steps: { upgrade } },
 ];
 
-/** Prints the step's figures or its failure. Resolves with whether it has passed. */
-export async function runStep(journey: Journey, name: string, step: Step): Promise<boolean> {
+/** Prints and returns the step's figures or its failure. */
+export async function runStep(
+  journey: Journey,
+  name: string,
+  step: Step,
+): Promise<{ readonly name: string; readonly hasPassed: boolean; readonly text: string }> {
   try {
-    console.log(`${name}: passed: ${await step(journey)}`);
-    return true;
+    const text = await step(journey);
+    console.log(`${name}: passed: ${text}`);
+    return { name, hasPassed: true, text };
   } catch (error) {
     console.log(`${name}: FAILED: ${inspect(error)}`);
-    return false;
+    return { name, hasPassed: false, text: errorText(error) };
   }
 }

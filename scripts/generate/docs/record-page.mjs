@@ -1,0 +1,71 @@
+// @ts-check
+/** The page of the release record. It lists every step, and every failure on the commit. Pure. */
+import { findAttempt, RECORD_PATH } from "../../verify/release/record.mjs";
+import { STEPS } from "../../verify/release/steps.mjs";
+import { SUMMARIES } from "../../verify/release/summaries.mjs";
+import { GENERATED_NOTE, table } from "./markdown.mjs";
+
+/** @typedef {import("../../verify/release/record.mjs").ReleaseRecord} ReleaseRecord */
+
+/** @param {ReleaseRecord | undefined} record */
+export function recordPage(record) {
+  const failures =
+    record?.attempts.filter(({ status }) => status === "failed" || status === "unfinished") ?? [];
+  const commands = STEPS.map(
+    (step) => `# ${step.name}\n${(findAttempt(record, step.name) ?? step).command}`,
+  );
+  return [
+    "# Release record",
+    GENERATED_NOTE,
+    "[`npm run verify -- release`](../contribute/verification.md#a-release) runs these steps on one commit.",
+    record ? describeRun(record) : "**No run is recorded yet.**",
+    table(
+      ["step", "status", "checks", "minutes:", "result"],
+      STEPS.map((step) => rowOf(record, step)),
+    ),
+    ...(failures.length > 0 ? ["## Failures", ...failures.map(describeFailure)] : []),
+    "## Commands",
+    "Each command runs with `CI=true`. `$JSON` is the file for its figures, and `$LOGS` is a folder. Flags set the other variables.",
+    `\`\`\`sh\n${commands.join("\n")}\n\`\`\``,
+  ].join("\n\n");
+}
+
+/** @param {ReleaseRecord} record */
+function describeRun(record) {
+  const { version, commit, attempts } = record;
+  const passed = STEPS.filter(({ name }) => findAttempt(record, name)?.status === "passed");
+  const programs = attempts.flatMap((one) => Object.entries(one.programs ?? {}));
+  const list = (/** @type {string[]} */ texts) => [...new Set(texts)].join("; ") || "none";
+  return [
+    `- **Result:** ${passed.length} of ${STEPS.length} steps passed. \`${RECORD_PATH}\` has all figures.`,
+    `- **Version:** ${version}, commit \`${commit}\`.`,
+    `- **Dates:** ${list(attempts.map(({ startedAt }) => startedAt.slice(0, 10)))}.`,
+    `- **Machine:** ${list(attempts.map(({ machine }) => machine))}. The benchmarks use Node 26.`,
+    `- **Other programs:** ${list(programs.map((entry) => entry.join(" ")))}.`,
+  ].join("\n");
+}
+
+/** @param {ReleaseRecord | undefined} record @param {(typeof STEPS)[number]} step */
+function rowOf(record, { name, checks, summary }) {
+  const attempt = findAttempt(record, name);
+  if (!record || !attempt) return [`\`${name}\``, "did not run", checks, "", ""];
+  const { status, seconds, figures, reason = "" } = attempt;
+  const earlier = record.attempts.filter(
+    (one) => one !== attempt && one.step === name && one.status === "failed",
+  );
+  const note = earlier.length > 0 ? `, [failed ${earlier.length} × before](#failures)` : "";
+  return [
+    `\`${name}\``,
+    (status === "passed" ? status : `**${status}**`) + note,
+    checks,
+    seconds === undefined ? "" : (seconds / 60).toFixed(1),
+    summary && figures ? SUMMARIES[summary](figures) : reason,
+  ];
+}
+
+/** @param {import("../../verify/release/record.mjs").Attempt} attempt */
+function describeFailure({ step, startedAt, reason = "left no result", lastLines }) {
+  const title = `\`${step}\`, started at ${startedAt.slice(0, 16).replace("T", " ")} UTC: ${reason}.`;
+  if (!lastLines) return title;
+  return `${title} Its last lines:\n\n\`\`\`text\n${lastLines.join("\n").replaceAll("```", "'''")}\n\`\`\``;
+}

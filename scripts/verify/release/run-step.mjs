@@ -1,0 +1,144 @@
+// @ts-check
+/** Runs one step of a release. Its attempt is saved before the start, so that a killed run shows, too. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync } from "node:fs";
+import { availableParallelism, cpus, tmpdir, type } from "node:os";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { stripVTControlCharacters } from "node:util";
+
+/** @typedef {import("./record.mjs").Attempt} Attempt */
+/** @typedef {import("./steps.mjs").Step} Step */
+/** @typedef {{ variable: string, flag: string, path?: string, version?: string }} Input */
+/**
+ * @typedef {object} Run
+ * @property {string} clone
+ * @property {string} logs gets a folder for each step
+ * @property {readonly Input[]} inputs
+ * @property {AbortSignal} signal
+ * @property {(attempt: Attempt) => Promise<void>} save
+ */
+
+const LAST_LINES = 20;
+const LINE_LENGTH_MAX = 300;
+const CLEAN_UP_MS = 120_000;
+const POLL_MS = 100;
+
+/** @param {Step} step @param {Run} run @returns {Promise<Attempt>} */
+export async function runStep(step, run) {
+  const inputs = run.inputs.filter(({ variable }) => step.command.includes(`$${variable}`));
+  const missing = [
+    ...inputs.filter(({ path }) => path === undefined).map(({ flag }) => `--${flag}`),
+    ...(step.tools ?? [])
+      .map((tool) => `.tools/${tool}`)
+      .filter((path) => !existsSync(join(run.clone, path))),
+  ];
+  /** @type {Attempt} */
+  let attempt = {
+    step: step.name,
+    startedAt: new Date().toISOString(),
+    status: "unfinished",
+    command: step.command,
+    machine: `${availableParallelism()} cores (${cpus()[0]?.model.trim()}), ${type()}, Node ${process.versions.node}`,
+    programs: Object.fromEntries(
+      inputs.flatMap(({ flag, version }) => (version ? [[flag, version]] : [])),
+    ),
+  };
+  if (missing.length > 0) {
+    attempt = { ...attempt, status: "lacks a program", reason: `needs ${missing.join(", ")}` };
+  } else {
+    await run.save(attempt);
+    attempt = { ...attempt, ...(await runCommand(step, { ...run, inputs })) };
+  }
+  await run.save(attempt);
+  return attempt;
+}
+
+/** @param {Step} step @param {Run} run @returns {Promise<Partial<Attempt>>} */
+async function runCommand({ name, command, minutes }, { clone, logs, inputs, signal }) {
+  const folder = join(logs, name);
+  mkdirSync(folder, { recursive: true });
+  const variables = {
+    JSON: join(folder, "figures.json"),
+    LOGS: folder,
+    ...Object.fromEntries(inputs.map(({ variable, path = "" }) => [variable, path])),
+  };
+  const paths = {
+    ...variables,
+    CLONE: clone,
+    TOOLS: realpathSync(join(clone, ".tools")),
+    NODE: process.execPath,
+    TMPDIR: tmpdir(),
+  };
+  const log = join(folder, "output.log");
+  const limitMinutes = 3 * minutes + 10;
+  const timeout = AbortSignal.timeout(limitMinutes * 60_000);
+  const startedMs = performance.now();
+  // Under CI=true, a test without its program fails instead of being skipped.
+  const env = { ...process.env, ...variables, CI: "true" };
+  const code = await runShell(command, {
+    cwd: clone,
+    env,
+    log,
+    signal: AbortSignal.any([signal, timeout]),
+  });
+  const seconds = Math.round((performance.now() - startedMs) / 1000);
+
+  let reason = code === 0 ? undefined : `ended with ${code}`;
+  let figures;
+  try {
+    if (command.includes("$JSON")) figures = JSON.parse(readWithoutPaths(variables.JSON, paths));
+  } catch {
+    reason ??= "wrote no valid JSON";
+  }
+  if (timeout.aborted) reason = `took more than ${limitMinutes} minutes`;
+  if (signal.aborted) reason = "interrupted";
+  if (reason === undefined) return { status: "passed", seconds, figures };
+  const lines = stripVTControlCharacters(readWithoutPaths(log, paths)).trimEnd().split("\n");
+  const lastLines = lines.slice(-LAST_LINES).map((line) => line.slice(0, LINE_LENGTH_MAX));
+  return { status: signal.aborted ? "unfinished" : "failed", seconds, reason, lastLines, figures };
+}
+
+/**
+ * Resolves with the exit code or signal. After an abort, the processes get time to clean up.
+ * @param {string} command
+ * @param {{ cwd: string, env: NodeJS.ProcessEnv, log: string, signal: AbortSignal }} options
+ */
+async function runShell(command, { cwd, env, log, signal }) {
+  const output = openSync(log, "w");
+  const child = spawn("sh", ["-c", command], {
+    cwd,
+    env,
+    detached: true,
+    stdio: ["ignore", output, output],
+  });
+  closeSync(output);
+  try {
+    await once(child, "exit", { signal });
+  } catch (error) {
+    if (!signal.aborted || child.pid === undefined) throw error;
+    signalGroup(child.pid, "SIGINT");
+    for (let ms = 0; ms < CLEAN_UP_MS && signalGroup(child.pid, 0); ms += POLL_MS)
+      await setTimeout(POLL_MS);
+    signalGroup(child.pid, "SIGKILL");
+  }
+  return child.exitCode ?? child.signalCode;
+}
+
+/** Returns whether the process group exists. @param {number} id @param {NodeJS.Signals | 0} signal */
+function signalGroup(id, signal) {
+  try {
+    return process.kill(-id, signal);
+  } catch (error) {
+    if (/** @type {NodeJS.ErrnoException} */ (error).code === "ESRCH") return false;
+    throw error;
+  }
+}
+
+/** Replaces each of the machine's paths with `$NAME`. @param {string} file @param {Record<string, string>} paths */
+function readWithoutPaths(file, paths) {
+  return Object.entries(paths)
+    .toSorted(([, one], [, other]) => other.length - one.length)
+    .reduce((text, [name, path]) => text.replaceAll(path, `$${name}`), readFileSync(file, "utf8"));
+}
