@@ -1,5 +1,5 @@
 // @ts-check
-/** `npm run site`: builds the documentation site with Rspress, which `site/` installs for itself. */
+/** `npm run site`: builds the documentation site with the programs that `site/` installs for itself. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -28,9 +28,11 @@ for (const [path, content] of collectPages(root)) {
   writeFileSync(`${pages}/${path}`, content);
 }
 run("npm", "install", "--no-save", "--ignore-scripts", "--no-fund", "--no-audit");
-const rspress = `${root}site/node_modules/.bin/rspress`;
-run(rspress, "build", "--base", flags.base);
-if (flags.serve) run(rspress, "preview", "--base", flags.base, "--host", "127.0.0.1");
+process.env["SITE_BASE"] = flags.base;
+const bin = `${root}site/node_modules/.bin`;
+run(`${bin}/rspress`, "build");
+run(`${bin}/pagefind`, "--quiet");
+if (flags.serve) run(`${bin}/rspress`, "preview", "--host", "127.0.0.1");
 
 /** Exits if the program fails. @param {string} program @param {string[]} args */
 function run(program, ...args) {

@@ -47,7 +47,7 @@ export function sitePathOf(path) {
 /** @param {string} root @param {string} path */
 function readPage(root, path) {
   const file = join(root, path);
-  const head = `---\nsearch: false\n---\n\n# ${path}\n\n`;
+  const head = `# ${path}\n\n`;
   if (statSync(file).isDirectory()) {
     const names = readdirSync(file).filter((name) => !/^(?:\.|(?:dist|node_modules)$)/.test(name));
     return `${head}This folder of the repository has:\n\n- \`${names.join("`\n- `")}\`\n`;
@@ -56,5 +56,5 @@ function readPage(root, path) {
   // site/style.css shows the picture that fits the theme.
   if (path.endsWith(".md")) return text.replaceAll(TWO_PICTURES, "![$3]($1)![$3]($2)");
   const language = HIGHLIGHTED.find((one) => extname(path) === `.${one}`) ?? "text";
-  return `${head}\`\`\`${language}\n${text.trimEnd()}\n\`\`\`\n`;
+  return `${head}<div data-pagefind-ignore>\n\n\`\`\`${language}\n${text.trimEnd()}\n\`\`\`\n\n</div>\n`;
 }
