@@ -38,7 +38,11 @@ const unitSettings = {
   testTimeout: 30_000,
   hookTimeout: 30_000,
   expect: { poll: { timeout: 20_000 } },
-  setupFiles: ["test/support/patient-waits.ts", "test/support/seeded-properties.ts"],
+  setupFiles: [
+    "test/support/patient-waits.ts",
+    "test/support/seeded-properties.ts",
+    "test/support/trap-dropped-fields.ts",
+  ],
 };
 
 const hasOwnNetworks = canIsolateWorkers();

@@ -43,6 +43,7 @@ export {
 export { crc32c } from "./crc32c.js";
 // Text
 export { stringOrEmpty } from "./string-or-empty.js";
+export { internText } from "./intern-text.js";
 export { compareText } from "./compare-text.js";
 export { errorCauseLines } from "./cause-lines.js";
 export { naturalOrder } from "./natural-order.js";

@@ -9,6 +9,7 @@ import { splitComponents } from "@sagong/base";
 import {
   backgroundClock,
   CONNECT_OPTIONS,
+  controlCacheGcPace,
   exitWithNpm,
   limitHeapGrowth,
   type ParentChannel,
@@ -46,6 +47,8 @@ setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttempt
 
 /** Time that a stopped daemon has to end by itself. */
 const LINGER_MS = 3_000;
+/** Commands whose heap consists of informers' caches. `start` runs the simulated nodes. */
+const CACHE_HOLDERS = ["controller-manager", "scheduler", "dns", "ingress", "proxy", "start"];
 
 const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
@@ -86,6 +89,8 @@ if (isSupervised || DAEMONS.has(name)) {
   // garbage.
   if (name === "store") limitStoreHeap(backgroundClock());
   else limitHeapGrowth(backgroundClock());
+  if (CACHE_HOLDERS.includes(name) && !args.includes("--single"))
+    controlCacheGcPace(backgroundClock());
 }
 // Tables of a large cluster create much garbage, and V8 would let the heap grow to four times its need.
 if (name === "console") setFlagsFromString("--heap-growing-percent=40");

@@ -54,7 +54,7 @@ export function startScheduler(
       identity,
       prepare: (context, signal) => prepare(options, { context, dependencies, signal }),
     },
-    dependencies,
+    withPodFields(options, dependencies),
   );
 }
 
@@ -81,7 +81,7 @@ export async function runScheduler(
   dependencies: ComponentDependencies,
   signal: AbortSignal,
 ): Promise<RunningComponent> {
-  const context = new ControllerContext(dependencies);
+  const context = new ControllerContext(withPodFields(options, dependencies));
   try {
     const scheduler = await prepare(options, { context, dependencies, signal });
     await context.waitForSync(signal);
@@ -96,6 +96,14 @@ export async function runScheduler(
     await context.close();
     throw error;
   }
+}
+
+/** Extenders receive the victims of a preemption as whole pods. */
+function withPodFields(
+  { settings }: Pick<SchedulerOptions, "settings">,
+  dependencies: ComponentDependencies,
+): ComponentDependencies {
+  return settings?.extenders?.length ? { ...dependencies, keepsWholePods: true } : dependencies;
 }
 
 async function prepare(

@@ -103,6 +103,8 @@ class FieldChecker {
         result[key] = inner;
         continue;
       }
+      // A client in this process skips JSON, but must not send what refuses to be encoded.
+      if (typeof inner === "function") writeJson(value);
       const path = place.path === "" ? key : `${place.path}.${key}`;
       if (seen?.has(key)) {
         // A duplicate unknown field is only reported as unknown.

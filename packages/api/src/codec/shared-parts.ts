@@ -34,6 +34,12 @@ export class SharedParts {
   #hash = 0;
   /** Size of all visited values of the current object. */
   #characters = 0;
+  readonly #intern: (text: string) => string;
+
+  /** `intern` finds an equal string that the table has forgotten. */
+  constructor(intern = (text: string): string => text) {
+    this.#intern = intern;
+  }
 
   /**
    * Returns an equal object, and does not modify the given one. Nobody may modify the result.
@@ -56,7 +62,7 @@ export class SharedParts {
     this.#characters += VALUE_CHARACTERS;
     if (typeof value === "string") return this.#visitString(value, previous);
     if (typeof value !== "object" || value === null) {
-      this.#hash = Number(value) | 0;
+      this.#hash = typeof value === "function" ? 0 : Number(value) | 0;
       return value;
     }
     if (value === previous) return this.#skip(value);
@@ -80,7 +86,7 @@ export class SharedParts {
     this.#hash = mixText(0, text);
     const slot = this.#hash & (SLOTS - 1);
     const known = this.#strings[slot];
-    return known === text ? known : (this.#strings[slot] = text);
+    return known === text ? known : (this.#strings[slot] = this.#intern(text));
   }
 
   #skip(part: object): object {

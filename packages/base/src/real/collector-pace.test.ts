@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../clock.js";
-import { growthPercent, controlGcPace } from "./collector-pace.js";
+import { cacheGrowthPercent, growthPercent, controlGcPace } from "./collector-pace.js";
 
 const MIB = 1024 * 1024;
 
@@ -16,6 +16,10 @@ describe("growthPercent()", () => {
     expect(growthPercent(129 * MIB)).toBe(0);
     expect(growthPercent(2_000 * MIB)).toBe(0);
   });
+});
+
+it("cacheGrowthPercent() leaves a small heap to V8, and lets a large one grow by 30 %", () => {
+  expect([40, 64, 500].map((size) => cacheGrowthPercent(size * MIB))).toEqual([0, 50, 30]);
 });
 
 describe("controlGcPace()", () => {

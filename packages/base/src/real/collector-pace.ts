@@ -15,6 +15,11 @@ const GROWTH_BYTES = 128 * 1024 * 1024;
 const GROWTH_PERCENT_MAX = 500;
 /** Below this percentage, V8 chooses the factor itself, based on how long a collection takes. */
 const GROWTH_PERCENT_MIN = 100;
+/** The old generation of a small cluster's components stays below this size. */
+const SMALL_CACHE_BYTES = 48 * 1024 * 1024;
+const CACHE_GROWTH_BYTES = 32 * 1024 * 1024;
+/** The percentage that `limitHeapGrowth` sets for a large heap. */
+const CACHE_GROWTH_PERCENT_MIN = 30;
 /** Milliseconds between two checks. A heap takes longer than this to become large. */
 const LOOK_INTERVAL_MS = 1_000;
 
@@ -25,11 +30,12 @@ const LOOK_INTERVAL_MS = 1_000;
 export function controlGcPace(
   clock: Clock,
   heapBytes: () => number = () => getHeapStatistics().used_heap_size,
+  percentOf: (heapBytes: number) => number = growthPercent,
 ): () => void {
   let set = 0;
   let timer: Timer;
   const adjustPace = (): void => {
-    const percent = growthPercent(heapBytes());
+    const percent = percentOf(heapBytes());
     if (percent !== set) setFlagsFromString(`--heap-growing-percent=${percent}`);
     set = percent;
     timer = clock.schedule(LOOK_INTERVAL_MS, adjustPace);
@@ -39,6 +45,19 @@ export function controlGcPace(
     timer.cancel();
     if (set !== 0) setFlagsFromString("--heap-growing-percent=0");
   };
+}
+
+/**
+ * The pace for a process whose heap consists of informers' caches. V8 would let such a heap grow to
+ * four times the size of its live objects.
+ */
+export function controlCacheGcPace(clock: Clock): () => void {
+  return controlGcPace(clock, oldGenerationBytes, cacheGrowthPercent);
+}
+
+export function cacheGrowthPercent(heapBytes: number): number {
+  if (heapBytes < SMALL_CACHE_BYTES) return 0;
+  return Math.max(CACHE_GROWTH_PERCENT_MIN, Math.floor((10 * CACHE_GROWTH_BYTES) / heapBytes) * 10);
 }
 
 /**

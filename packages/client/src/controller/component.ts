@@ -6,6 +6,8 @@ import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { ObjectClient } from "../object-client.js";
 
 export interface ComponentDependencies {
+  /** Default: informers keep only the fields that trim-pod.ts names. */
+  readonly keepsWholePods?: boolean | undefined;
   readonly client: ObjectClient;
   /**
    * Returns a client for the given service account in kube-system. Default: `client` is used for

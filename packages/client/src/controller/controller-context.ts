@@ -12,10 +12,11 @@ import {
   type Random,
   untilAborted,
 } from "@sagong/base";
-import { Informer, type InformerOptions } from "../informer/informer.js";
+import { Informer, type InformerOptions, type Projection } from "../informer/informer.js";
 import { SharedObjects } from "../informer/shared-objects.js";
 import type { ObjectClient } from "../object-client.js";
 import type { ComponentDependencies } from "./component.js";
+import { trimPod } from "./trim-pod.js";
 import { WorkQueue } from "./work-queue.js";
 
 /** Objects that all controllers share. */
@@ -27,14 +28,22 @@ interface SharedControllerState {
 }
 
 interface ContextDependencies extends ComponentDependencies {
-  /** Users' code may modify the objects that it reads, so these do not share parts. */
+  /** Users' code may modify the objects that it reads, so these are whole and share no parts. */
   readonly runsUserCode?: boolean;
   /** Aborted when the component begins to stop. */
   readonly closing?: AbortSignal;
 }
 
-/** Resources of the core group with thousands of similar objects. */
-const NUMEROUS: ReadonlySet<string> = new Set(["pods", "nodes"]);
+/** Resources with thousands of similar objects, or with the names and addresses of all pods. */
+const NUMEROUS: ReadonlySet<string> = new Set([
+  "/pods",
+  "/nodes",
+  "/endpoints",
+  "discovery.k8s.io/endpointslices",
+  "apps/deployments",
+  "apps/replicasets",
+]);
+const TRIMMED_PODS: Projection<KubeObject> = { name: "trimmed", project: trimPod };
 
 export class ControllerContext {
   readonly client: ObjectClient;
@@ -78,18 +87,22 @@ export class ControllerContext {
     const selected = [namespace, labelSelector, fieldSelector, selection.projection?.name].join(
       "&",
     );
-    const key = `${resource.group}/${resource.resource}?${selected}`;
+    const name = `${resource.group}/${resource.resource}`;
+    const key = `${name}?${selected}`;
     const { informers, reader } = this.#shared;
     const known = informers.get(key);
     if (known) return known as unknown as Informer<T>; // The key contains the resource, so the type is correct.
     const { clock, logger } = this;
-    const isShared = resource.group === "" && NUMEROUS.has(resource.resource);
-    const sharedObjects =
-      isShared && !this.#parts.runsUserCode ? SharedObjects.ofProcess() : undefined;
+    const { runsUserCode, keepsWholePods } = this.#parts;
+    const isTrimmed = name === "/pods" && !runsUserCode && !keepsWholePods;
+    const projection =
+      selection.projection ?? (isTrimmed ? (TRIMMED_PODS as Projection<T>) : undefined); // `T` is Pod.
+    const isShared = (NUMEROUS.has(name) || projection !== undefined) && !runsUserCode;
+    const sharedObjects = isShared ? SharedObjects.ofProcess() : undefined;
     // During an upgrade, the client may move to an older server. That must not block all other work.
-    const isOptional = isRecentKind(resource) && !this.#parts.runsUserCode;
+    const isOptional = isRecentKind(resource) && !runsUserCode;
     const dependencies = { client: reader, clock, logger, sharedObjects, isOptional };
-    const informer = new Informer({ resource, ...selection }, dependencies).start();
+    const informer = new Informer({ resource, ...selection, projection }, dependencies).start();
     informers.set(key, informer as unknown as Informer<KubeObject>); // The map stores informers of all types.
     return informer;
   }

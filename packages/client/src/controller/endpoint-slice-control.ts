@@ -17,9 +17,10 @@ export class SliceControl {
   readonly #slices: Informer<EndpointSlice>;
   readonly #managedBy: string;
 
-  constructor(context: ControllerContext, managedBy: string) {
+  /** `namespace` defaults to all namespaces. */
+  constructor(context: ControllerContext, managedBy: string, namespace?: string) {
     this.#client = context.client;
-    this.#slices = context.informer(ENDPOINT_SLICES);
+    this.#slices = context.informer(ENDPOINT_SLICES, { namespace });
     this.#managedBy = managedBy;
   }
 

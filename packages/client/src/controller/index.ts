@@ -56,3 +56,4 @@ export { incrementCollisionCount, keepObservedGeneration, writeStatus } from "./
 export { type FlagTexts, ZPages } from "./zpages.js";
 export { MANY_WORKERS } from "./work-queue.js";
 export { QueueController } from "./queue-controller.js";
+export { ROUTED_SLICES } from "./routed-slices.js";

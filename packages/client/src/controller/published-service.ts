@@ -101,9 +101,9 @@ export class PublishedService implements Controller {
     this.#context = context;
     this.#key = keyText(options);
     this.#services = context.informer(SERVICES);
-    this.#slices = context.informer(ENDPOINT_SLICES);
+    this.#slices = context.informer(ENDPOINT_SLICES, { namespace: options.namespace });
     this.#nodes = options.nodeName === undefined ? undefined : context.informer(NODES);
-    this.#control = new SliceControl(context, MANAGED_BY);
+    this.#control = new SliceControl(context, MANAGED_BY, options.namespace);
     this.#queue = context.workQueue("published_service", () => this.#reconcile());
     this.tried = new Promise((resolve) => {
       this.#resolveTried = resolve;

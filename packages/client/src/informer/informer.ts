@@ -22,6 +22,7 @@ import {
   type BackoffPolicy,
   type Clock,
   errorText,
+  internText,
   type Logger,
   sleep,
   TaskGroup,
@@ -46,7 +47,7 @@ export interface InformerOptions<T extends KubeObject> {
 export interface Projection<T extends KubeObject> {
   /** Only callers with the same name share an informer. */
   readonly name: string;
-  /** Must keep name, namespace, UID and version. Never write the result to the server. */
+  /** Must keep name, namespace, UID and version. Build each part that lacks fields with `trimmed`. */
   project(object: Stored<T>): Stored<T>;
 }
 
@@ -226,8 +227,8 @@ export class Informer<T extends KubeObject> {
       if (signal.aborted) return;
       if (complete) this.#handleEvent(event);
       else if (event.type !== "BOOKMARK") {
-        const key = keyText(keyOf(event.object));
-        fresh.set(key, this.#share(key, event.object));
+        const key = internText(keyText(keyOf(event.object)));
+        fresh.set(key, this.#toCached(key, event.object));
       } else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
         complete = true;
         this.#version = event.object.metadata.resourceVersion;
@@ -248,30 +249,30 @@ export class Informer<T extends KubeObject> {
     readonly sendInitialEvents?: true;
     readonly resourceVersion?: string;
   }): AsyncIterable<WatchEvent<Stored<T>>> {
-    const { resource, projection, ...filter } = this.#options;
-    const events = this.#dependencies.client.watch(resource, {
+    const { resource, projection: _projection, ...filter } = this.#options;
+    return this.#dependencies.client.watch(resource, {
       ...from,
       ...filter,
       allowWatchBookmarks: true,
       keepsObjects: true,
       signal: this.#watching.signal,
     });
-    return projection ? projectEvents(events, projection) : events;
   }
 
   #handleEvent(event: WatchEvent<Stored<T>>): void {
     this.#backoff.reset(); // The server answers, so earlier errors no longer matter.
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
     if (event.type === "BOOKMARK") return this.#wakeVersionWaiters();
-    const key = keyText(keyOf(event.object));
-    const now = event.type === "DELETED" ? undefined : this.#share(key, event.object);
+    const key = internText(keyText(keyOf(event.object)));
+    const now = event.type === "DELETED" ? undefined : this.#toCached(key, event.object);
     const before = this.#objects.change(key, now);
     if (now) this.#notifyChange(now, before);
     else if (before) this.#notify(undefined, before, before);
     this.#wakeVersionWaiters();
   }
 
-  #share(key: string, object: Stored<T>): Stored<T> {
+  #toCached(key: string, whole: Stored<T>): Stored<T> {
+    const object = this.#options.projection?.project(whole) ?? whole;
     return this.#dependencies.sharedObjects?.share(object, this.#objects.get(key)) ?? object;
   }
 
@@ -322,15 +323,5 @@ export class Informer<T extends KubeObject> {
         });
       }
     }
-  }
-}
-
-async function* projectEvents<T extends KubeObject>(
-  events: AsyncIterable<WatchEvent<Stored<T>>>,
-  projection: Projection<T>,
-): AsyncGenerator<WatchEvent<Stored<T>>> {
-  for await (const event of events) {
-    const isKept = event.type === "ADDED" || event.type === "MODIFIED";
-    yield isKept ? { type: event.type, object: projection.project(event.object) } : event;
   }
 }

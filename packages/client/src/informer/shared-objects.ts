@@ -6,6 +6,7 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { SharedParts } from "@sagong/api/codec";
+import { internText } from "@sagong/base";
 
 /** Number of store revisions by which one informer may lag behind another. A power of two. */
 const SLOTS = 4_096;
@@ -15,7 +16,7 @@ const MAX_CHARACTERS = 16_384;
 let ofProcess: WeakRef<SharedObjects> | undefined;
 
 export class SharedObjects {
-  readonly #parts = new SharedParts();
+  readonly #parts = new SharedParts(internText);
   /** Recent objects by their version. */
   readonly #recent: (KubeObject | undefined)[] = Array.from({ length: SLOTS });
 

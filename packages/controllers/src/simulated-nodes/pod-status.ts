@@ -41,8 +41,8 @@ export function behaviorOf(pod: Pod): string {
 
 /** Whether neither a node nor a test has reported on the pod. */
 export function isUnreported({ status = {} }: Pod): boolean {
-  const { phase = "Pending", startTime, containerStatuses = [] } = status;
-  return phase === "Pending" && startTime === undefined && containerStatuses.length === 0;
+  const { phase = "Pending" } = status;
+  return phase === "Pending" && status.startTime === undefined && !status.containerStatuses?.length;
 }
 
 /** The whole status for the pod's behavior. */

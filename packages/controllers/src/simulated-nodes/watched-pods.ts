@@ -1,7 +1,7 @@
 /** The pods that simulated nodes watch, and the fields that they keep of them. Pure. */
 import type { Stored } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Projection } from "@sagong/client/informer";
+import type { Pod, PodSpec, PodStatus } from "@sagong/api/gen/core-v1";
+import { type Projection, refuseWrite, trimmed } from "@sagong/client/informer";
 
 export const WATCHED_PODS: {
   readonly fieldSelector: string;
@@ -25,24 +25,23 @@ export function isSummarized({ metadata, spec, status }: Pod): boolean {
 
 /** The fields that show whether the pod needs another status. */
 function summaryOf({ metadata, spec, status }: Stored<Pod>): Stored<Pod> {
-  const { name, namespace, uid, resourceVersion, creationTimestamp } = metadata;
+  const { name, namespace, uid, resourceVersion, deletionTimestamp } = metadata;
   const { generation, annotations, ownerReferences } = metadata;
+  const { phase, podIP, observedGeneration } = status ?? {};
+  const toJSON = refuseWrite;
   return {
-    metadata: {
+    metadata: trimmed({
       name,
       namespace,
       uid,
       resourceVersion,
-      creationTimestamp,
+      deletionTimestamp,
       generation,
       annotations,
       ownerReferences,
-    },
-    spec: { nodeName: spec?.nodeName, containers: [] },
-    status: {
-      phase: status?.phase,
-      podIP: status?.podIP,
-      observedGeneration: status?.observedGeneration,
-    },
+      toJSON,
+    }),
+    spec: trimmed<PodSpec>({ nodeName: spec?.nodeName, readinessGates: undefined, toJSON }),
+    status: trimmed<PodStatus>({ phase, podIP, observedGeneration, toJSON }),
   };
 }

@@ -140,7 +140,13 @@ export class ClusterFork {
       admission: admission ?? createCopyAdmission(unseen),
     });
     const random: Random = seededRandom(1);
-    const dependencies = { client: cluster.client, clock, random, logger: silentLogger };
+    const dependencies = {
+      client: cluster.client,
+      clock,
+      random,
+      logger: silentLogger,
+      keepsWholePods: true,
+    };
     const { definitions = [] } = options;
     const custom =
       definitions.length > 0 ? [await serveDefinitions(cluster, clock, definitions)] : [];

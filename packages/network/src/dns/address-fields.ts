@@ -1,16 +1,24 @@
 /** The fields of a pod that the DNS server keeps. Pure. */
 import type { Stored } from "@sagong/api";
 import { NAMES } from "@sagong/api/extensions";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { Pod, PodSpec, PodStatus } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
+import { refuseWrite, trimmed } from "@sagong/client/informer";
 
 /** A pod with the annotation `sagong.dev/names` stays whole, because its records need more. */
 export function addressFieldsOf(pod: Stored<Pod>): Stored<Pod> {
   if (pod.metadata.annotations?.[NAMES] !== undefined) return pod;
-  const { name, namespace, uid, resourceVersion, creationTimestamp } = pod.metadata;
+  const { name, namespace, uid, resourceVersion } = pod.metadata;
   const { phase, podIPs, hostIP, hostIPs } = pod.status ?? {};
+  const toJSON = refuseWrite;
   return {
-    metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
-    spec: pod.spec?.hostNetwork ? { hostNetwork: true, containers: [] } : undefined,
-    status: { phase, podIPs, hostIP, hostIPs },
+    metadata: trimmed({ name, namespace, uid, resourceVersion, annotations: undefined, toJSON }),
+    spec: trimmed<PodSpec>({ hostNetwork: pod.spec?.hostNetwork, toJSON }),
+    status: trimmed<PodStatus>({ phase, podIPs, hostIP, hostIPs, toJSON }),
   };
+}
+
+/** A finished pod has no address, because another pod may have it now. */
+export function hasAddress(pod: Pod, address: string | undefined): boolean {
+  return !hasEnded(pod) && (pod.status?.podIPs ?? []).some(({ ip }) => ip === address);
 }

@@ -2,9 +2,15 @@
 import { ENDPOINT_SLICES, PODS, SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { BY_NAMESPACE, BY_SERVICE, type ControllerContext } from "@sagong/client/controller";
+import {
+  BY_NAMESPACE,
+  BY_SERVICE,
+  type ControllerContext,
+  ROUTED_SLICES,
+} from "@sagong/client/controller";
 import type { IndexDefinition, Projection } from "@sagong/client/informer";
-import { addressFieldsOf } from "./address-fields.js";
+import { addressFieldsOf, hasAddress } from "./address-fields.js";
+import { BY_SENDER_ADDRESS } from "./is-stranger.js";
 import { addressesOf } from "./zone/cluster-zone.js";
 import type { Directory } from "./zone/directory.js";
 import { reverseName } from "./zone/reverse-name.js";
@@ -14,13 +20,6 @@ const SERVICES_BY_ADDRESS: IndexDefinition<Service> = {
 };
 const SLICES_BY_ADDRESS: IndexDefinition<EndpointSlice> = {
   keysOf: ({ endpoints }) => reverseNames((endpoints ?? []).flatMap(({ addresses }) => addresses)),
-};
-/** Running pods. A finished pod is excluded, because another pod may have its address now. */
-const PODS_BY_ADDRESS: IndexDefinition<Pod> = {
-  keysOf: ({ metadata: { namespace }, status }) =>
-    status?.phase === "Succeeded" || status?.phase === "Failed"
-      ? []
-      : (status?.podIPs ?? []).map(({ ip }) => `${namespace}/${ip}`),
 };
 
 /**
@@ -38,7 +37,7 @@ export const WITH_ADDRESS: {
 export function informerDirectory(context: ControllerContext): Directory {
   const [services, slices, pods] = [
     context.informer(SERVICES),
-    context.informer(ENDPOINT_SLICES),
+    context.informer(ENDPOINT_SLICES, ROUTED_SLICES),
     context.informer(PODS, WITH_ADDRESS),
   ];
   const servicesByNamespace = services.index(BY_NAMESPACE);
@@ -46,7 +45,7 @@ export function informerDirectory(context: ControllerContext): Directory {
   const slicesByService = slices.index(BY_SERVICE);
   const slicesByAddress = slices.index(SLICES_BY_ADDRESS);
   const podsByNamespace = pods.index(BY_NAMESPACE);
-  const podsByAddress = pods.index(PODS_BY_ADDRESS);
+  const podsByAddress = pods.index(BY_SENDER_ADDRESS);
   return {
     service: (namespace, name) => services.get(`${namespace}/${name}`),
     slicesOf: (namespace, service) => slicesByService.get(`${namespace}/${service}`),
@@ -54,7 +53,9 @@ export function informerDirectory(context: ControllerContext): Directory {
     hasPod: (namespace, address) =>
       address === undefined
         ? podsByNamespace.has(namespace)
-        : podsByAddress.has(`${namespace}/${address}`),
+        : podsByAddress
+            .get(address)
+            .some((pod) => pod.metadata.namespace === namespace && hasAddress(pod, address)),
     servicesAt: (name) => servicesByAddress.get(name),
     slicesAt: (name) => slicesByAddress.get(name),
   };

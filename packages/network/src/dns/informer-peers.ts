@@ -2,10 +2,11 @@
 import { PODS } from "@sagong/api";
 import { NAMES } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded } from "@sagong/api/types";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
+import { hasAddress } from "./address-fields.js";
 import { WITH_ADDRESS } from "./informer-directory.js";
+import { BY_SENDER_ADDRESS } from "./is-stranger.js";
 import { type Peer, type PeerDirectory, peerOf } from "./zone/peer.js";
 
 /** Each version of a pod is parsed once. */
@@ -22,34 +23,36 @@ const BY_NAME: IndexDefinition<Pod> = {
     return [...names].map((name) => `${peer.namespace}/${name}`);
   },
 };
-/**
- * Indexes pods by the addresses that identify a query's sender. Node and loopback addresses are
- * left out, because other programs also send from them. Pods without the annotation are included,
- * because an old pod's status may still show an address that now belongs to such a pod.
- */
-const BY_OWN_ADDRESS: IndexDefinition<Pod> = {
-  keysOf: (pod) => {
-    const { spec, status } = pod;
-    if (spec?.hostNetwork || hasEnded(pod)) return [];
-    const addresses = (status?.podIPs ?? []).map(({ ip }) => ip);
-    if (addresses.includes(status?.hostIP ?? "")) return [];
-    return addresses.filter((address) => !address.startsWith("127.") && address !== "::1");
-  },
-};
 
 export function informerPeers(context: ControllerContext): PeerDirectory {
   const pods = context.informer(PODS, WITH_ADDRESS);
   const byUid = pods.index(BY_UID);
   const byName = pods.index(BY_NAME);
-  const byAddress = pods.index(BY_OWN_ADDRESS);
+  const byAddress = pods.index(BY_SENDER_ADDRESS);
   const onlyPeer = ([pod, another]: readonly Pod[]): Peer | undefined =>
     pod && !another ? cachedPeer(pod) : undefined;
   return {
     withUid: (uid) => onlyPeer(byUid.get(uid)),
-    at: (address) => onlyPeer(byAddress.get(address)),
+    at: (address) =>
+      isLoopback(address)
+        ? undefined
+        : onlyPeer(byAddress.get(address).filter((pod) => ownsAddress(pod, address))),
     named: (namespace, name) =>
       byName.get(`${namespace}/${name}`).flatMap((pod) => cachedPeer(pod) ?? []),
   };
+}
+
+/**
+ * Whether the address identifies the pod as a query's sender. Other programs also send from a node's
+ * address. Pods without the annotation count, because an old pod's status may still show an address
+ * that now belongs to such a pod.
+ */
+function ownsAddress(pod: Pod, address: string): boolean {
+  return hasAddress(pod, address) && !pod.spec?.hostNetwork && !hasAddress(pod, pod.status?.hostIP);
+}
+
+function isLoopback(address: string): boolean {
+  return address.startsWith("127.") || address === "::1";
 }
 
 function cachedPeer(pod: Pod): Peer | undefined {

@@ -83,8 +83,7 @@ export async function startDns(
   const metrics = new DnsMetrics({ clock, host: listen.host, cache: forwarder?.cache });
   const around = { forwarder, clock, random, logger, metrics };
   const senders = context.informer(PODS, WITH_ADDRESS).index(BY_SENDER_ADDRESS);
-  const isOfCluster = (address: string): boolean =>
-    address === listen.host || senders.get(address).length > 0;
+  const isOfCluster = (address: string): boolean => address === listen.host || senders.has(address);
   const responder = new Responder({
     zone,
     peers,

@@ -13,7 +13,12 @@ import {
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { allowsExternalBackends, isOurIngress, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
-import { BY_LABEL, type ControllerContext, labelKey } from "@sagong/client/controller";
+import {
+  BY_LABEL,
+  type ControllerContext,
+  labelKey,
+  ROUTED_SLICES,
+} from "@sagong/client/controller";
 import { type GatewayInformers, TLS_SECRETS } from "./gateway-informers.js";
 import { IngressAnnotations } from "./ingress-annotations.js";
 import { type CertificateBinding, certificatesOf } from "./routes/certificate-use.js";
@@ -62,7 +67,7 @@ export class RouteInformers {
     this.#secrets = context.informer(SECRETS, TLS_SECRETS);
     this.#services = context.informer(SERVICES);
     this.#namespaces = context.informer(NAMESPACES);
-    this.#slices = context.informer(ENDPOINT_SLICES);
+    this.#slices = context.informer(ENDPOINT_SLICES, ROUTED_SLICES);
     this.#slicesByLabel = this.#slices.index(BY_LABEL);
     this.#onCertificates = onCertificates;
   }

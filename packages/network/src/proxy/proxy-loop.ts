@@ -17,6 +17,7 @@ import {
   type ControllerContext,
   EventRecorder,
   referenceTo,
+  ROUTED_SLICES,
   serviceKeyOf,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -82,7 +83,7 @@ export class ProxyLoop {
     this.#parts = parts;
     this.#startedMs = context.clock.wallMs();
     this.#services = context.informer(SERVICES);
-    this.#slices = context.informer(ENDPOINT_SLICES);
+    this.#slices = context.informer(ENDPOINT_SLICES, ROUTED_SLICES);
     this.#slicesOf = this.#slices.index(BY_SERVICE);
     this.#events = new EventRecorder({ component: "sagong-proxy", host: parts.nodeName }, context);
     const { nodeName, traffic } = parts;

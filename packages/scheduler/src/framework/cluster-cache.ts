@@ -128,7 +128,7 @@ export class ClusterCache implements ClusterView {
     // Most changes of a pod only concern its status, which does not matter here.
     const isSame = place?.nodeName === nodeName && isSameForScheduling(place.info, pod);
     if (!isSame) this.removePod(key);
-    if (isSame) return this.#refreshStartTime(place, pod);
+    if (isSame) return this.#refreshPod(place, pod);
     const info = known ?? podInfoOf(pod);
     this.#places.set(key, { nodeName, info });
     const node = this.#getOrCreateInfo(nodeName);
@@ -138,14 +138,14 @@ export class ClusterCache implements ClusterView {
     this.nominations.delete(key);
   }
 
-  /** Updates the start time, which affects the choice of victims. */
-  #refreshStartTime({ nodeName, info }: PodPlacement, pod: Pod): void {
-    if (info.pod.status?.startTime === pod.status?.startTime) return;
+  /** Replaces the object, so that its old version is freed. */
+  #refreshPod({ nodeName, info }: PodPlacement, pod: Pod): void {
     const fresh = { ...info, pod };
     this.#places.set(info.key, { nodeName, info: fresh });
     const node = this.#getOrCreateInfo(nodeName);
     node.refresh(fresh);
-    this.#invalidate(node);
+    // The start time affects the choice of victims.
+    if (info.pod.status?.startTime !== pod.status?.startTime) this.#invalidate(node);
   }
 
   removePod(key: string): void {

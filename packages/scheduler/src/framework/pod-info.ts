@@ -1,6 +1,8 @@
 /** A pod with precalculated values that plugins need repeatedly. Pure. */
 import { keyOf, keyText } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { internText } from "@sagong/base";
 import { type AffinityTerms, affinityTermsOf, type PodIdentity } from "./affinity-term.js";
 import type { Amounts } from "./amounts.js";
 import { type HostPort, hostPortsOf } from "./host-ports.js";
@@ -20,19 +22,25 @@ export interface PodInfo extends PodIdentity {
   readonly hostPorts: readonly HostPort[];
 }
 
+type Demands = Pick<PodInfo, "requests" | "nonZeroRequests" | "hostPorts">;
+
+/** The last demands by a pod's labels. Informers give the pods of one template the same object. */
+const DEMANDS = new WeakMap<object, Demands>();
+
 export function podInfoOf(pod: Pod): PodInfo {
+  const { requests, nonZeroRequests, hostPorts } = sharedDemandsOf(pod);
   return {
     key: podKey(pod),
-    classKey: classKeyOf(pod),
-    circleKey: affinityGroupKeyOf(pod),
+    classKey: internText(classKeyOf(pod)),
+    circleKey: internText(affinityGroupKeyOf(pod)),
     pod,
     namespace: pod.metadata.namespace ?? "",
     labels: pod.metadata.labels,
     isTerminating: isTerminating(pod),
     terms: affinityTermsOf(pod),
-    requests: podRequests(pod),
-    nonZeroRequests: podNonZeroRequests(pod),
-    hostPorts: hostPortsOf(pod),
+    requests,
+    nonZeroRequests,
+    hostPorts,
   };
 }
 
@@ -45,6 +53,19 @@ export function podKey(pod: Pod): string {
 
 export function classKeyOf(pod: Pod): string {
   return JSON.stringify([pod.metadata.labels, isTerminating(pod)]);
+}
+
+function sharedDemandsOf(pod: Pod): Demands {
+  const { labels } = pod.metadata;
+  const demands = {
+    requests: podRequests(pod),
+    nonZeroRequests: podNonZeroRequests(pod),
+    hostPorts: hostPortsOf(pod),
+  };
+  const known = labels && DEMANDS.get(labels);
+  if (known && equalTrees(known, demands)) return known;
+  if (labels) DEMANDS.set(labels, demands);
+  return demands;
 }
 
 function affinityGroupKeyOf({ metadata, spec }: Pod): string {

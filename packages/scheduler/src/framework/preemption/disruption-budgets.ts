@@ -12,6 +12,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import type { LabelMatcher, Labels } from "@sagong/api/selectors";
 import { isReady } from "@sagong/api/types";
+import { internText } from "@sagong/base";
 import type { PodInfo } from "../pod-info.js";
 import { selectorMatcher } from "../selector-matcher.js";
 
@@ -91,7 +92,7 @@ export class DisruptionBudgets {
     if (before !== undefined) this.#removeHealthyPod(name, before);
     if (key === undefined) return;
     const found = this.#classes.get(key) ?? this.#createClass(key, { namespace, labels });
-    this.#healthy.set(name, key);
+    this.#healthy.set(internText(name), internText(key));
     found.count++;
     for (const budget of found.budgets) budget.healthy++;
   }

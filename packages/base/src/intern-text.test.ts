@@ -1,0 +1,9 @@
+import { expect, it } from "vitest";
+import { internText } from "./intern-text.js";
+
+it.each(["", "web", "__proto__", "7", "007", "-0", "4294967294", "\ud800"])(
+  "internText(%j) returns equal text",
+  (text) => {
+    expect(internText(text)).toBe(text);
+  },
+);
