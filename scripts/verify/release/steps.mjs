@@ -182,6 +182,14 @@ export const STEPS = [
   benchmark("answers", 3, "CPU time of why and plan"),
   benchmark("limits", 10, "large requests to the API server"),
   benchmark("size --keys 30000000 --value-bytes 700", 30, "a store that is larger than memory"),
+  {
+    ...benchmark(
+      'size --etcd "$ETCD" --value-bytes 4000 --memory-mib 768',
+      15,
+      "a store with little memory, beside etcd",
+    ),
+    name: "bench-memory",
+  },
   benchmark("scale", 50, "a cluster of Kubernetes' largest size"),
 ];
 
