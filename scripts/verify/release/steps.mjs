@@ -21,9 +21,11 @@ export const INPUTS = /** @type {const} */ ([
 ]);
 
 const VERIFY = "npm run verify --";
+/** Without this, earlier steps would decide whether a step runs the bundle. */
+const BUNDLE = "node scripts/build/program.mjs";
 const JSON_FLAG = '--json "$JSON"';
 const TESTS = 'TEST_TOTALS="$JSON"';
-const E2E = `${VERIFY} conformance --binary "$E2E" --images "$IMAGES" --results "$LOGS"`;
+const E2E = `${BUNDLE} && ${VERIFY} conformance --binary "$E2E" --images "$IMAGES" --results "$LOGS"`;
 const NODE = "node-26/bin/node";
 const RELEASES = COMMITS.map((commit) => `released/${commit}/bin/sagong.mjs`);
 
@@ -158,14 +160,14 @@ export const STEPS = [
     name: "soak",
     checks: "three machines under work and faults, without leaks",
     minutes: 125,
-    command: `${VERIFY} soak ${JSON_FLAG}`,
+    command: `${BUNDLE} && ${VERIFY} soak ${JSON_FLAG}`,
     summary: "soak",
   },
   {
     name: "long-life",
     checks: "renewals of certificates and tokens, with a fast clock",
     minutes: 10,
-    command: `${VERIFY} long-life ${JSON_FLAG}`,
+    command: `${BUNDLE} && ${VERIFY} long-life ${JSON_FLAG}`,
     summary: "longLife",
   },
   benchmark(
@@ -195,6 +197,6 @@ export const STEPS = [
 
 /** @param {string} words @param {number} minutes @param {string} checks @returns {Step} */
 function benchmark(words, minutes, checks) {
-  const command = `.tools/${NODE} scripts/bench.mjs ${words} ${JSON_FLAG}`;
+  const command = `${BUNDLE} && .tools/${NODE} scripts/bench.mjs ${words} ${JSON_FLAG}`;
   return { name: `bench-${words.split(" ")[0]}`, checks, minutes, command, tools: [NODE] };
 }
