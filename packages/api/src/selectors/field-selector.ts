@@ -12,7 +12,7 @@ export type FieldMatcher = (object: KubeObject) => boolean;
 export interface SelectableField<S extends KubeObject> {
   readonly name: string;
   /** The value that selectors compare. Empty if the field is missing. */
-  read(object: S): string;
+  read(this: void, object: S): string;
 }
 
 /** The part of a kind's definition that field selectors need. */
@@ -21,11 +21,11 @@ interface SelectableKind {
   readonly selectableFields: readonly SelectableField<KubeObject>[];
 }
 
-const NAME: SelectableField<KubeObject> = {
+export const NAME_FIELD: SelectableField<KubeObject> = {
   name: "metadata.name",
   read: ({ metadata }) => metadata.name ?? "",
 };
-const NAMESPACE: SelectableField<KubeObject> = {
+export const NAMESPACE_FIELD: SelectableField<KubeObject> = {
   name: "metadata.namespace",
   read: ({ metadata }) => metadata.namespace ?? "",
 };
@@ -35,12 +35,21 @@ const NAMESPACE: SelectableField<KubeObject> = {
  * BadRequest if the text is malformed or the kind does not support a field.
  */
 export function parseFieldSelector(kind: SelectableKind, text: string): FieldMatcher {
+  return parseFieldSelectorWith(kind, text, (object: KubeObject, field) => field.read(object));
+}
+
+/** Like `parseFieldSelector`, for objects in another form. `read` returns a field's value. */
+export function parseFieldSelectorWith<T>(
+  kind: SelectableKind,
+  text: string,
+  read: (object: T, field: SelectableField<KubeObject>) => string,
+): (object: T) => boolean {
   const requirements = fieldTerms(text).map(({ name, ...rest }) => ({
     field: fieldOf(kind, name),
     ...rest,
   }));
   return (object) =>
-    requirements.every(({ field, value, isEqual }) => (field.read(object) === value) === isEqual);
+    requirements.every(({ field, value, isEqual }) => (read(object, field) === value) === isEqual);
 }
 
 /**
@@ -98,7 +107,7 @@ function fieldOf(
   // Kinds without selectable fields of their own always accept metadata.namespace, even if they are
   // cluster-scoped.
   const hasNamespace = namespaced || selectableFields.length === 0;
-  const fields = [NAME, ...(hasNamespace ? [NAMESPACE] : []), ...selectableFields];
+  const fields = [NAME_FIELD, ...(hasNamespace ? [NAMESPACE_FIELD] : []), ...selectableFields];
   const field = fields.find((one) => one.name === name);
   if (field) return field;
   throw badRequest(

@@ -1,7 +1,10 @@
 /** Label, field and node selectors. */
 export {
   fieldTerms,
+  NAME_FIELD,
+  NAMESPACE_FIELD,
   parseFieldSelector,
+  parseFieldSelectorWith,
   requiredValueOf,
   type SelectableField,
 } from "./field-selector.js";

@@ -192,11 +192,11 @@ class ObjectServer {
   }
 
   async *list(request: ListObjectsRequest, call: ServerCall): AsyncGenerator<ListObjectsPart> {
-    // The whole list is read first, and then sent as fast as the client reads.
+    // The whole list is selected first, and then decoded and sent as fast as the client reads.
     const list = await this.handleUnary(call, async (client) => {
       const resource = resourceOf(request.resource);
       const { namespace, below } = request;
-      return client.list(resource, {
+      const query = {
         namespace,
         labelSelector: request.labelSelector || undefined,
         fieldSelector: request.fieldSelector || undefined,
@@ -205,7 +205,9 @@ class ObjectServer {
         continue: request.continue || undefined,
         below: below || undefined,
         metricLabelSelector: request.metricLabelSelector || undefined,
-      });
+        isLazy: true, // See `ListQuery`.
+      };
+      return client.list(resource, query);
     });
     for (const part of splitListResponse(list)) {
       yield part;

@@ -6,7 +6,6 @@
 import {
   badRequest,
   invalidOptions,
-  type KubeObject,
   NO_PAUSE,
   type Pause,
   runWithPauses,
@@ -22,6 +21,7 @@ import type { CacheList, WatchCache } from "../storage/watch-cache.js";
 import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.js";
 import {
   type ListSelection,
+  type SelectionPredicate,
   selectionPredicate,
   selectItems,
   parseResourceVersion,
@@ -37,6 +37,8 @@ export interface ListQuery extends ListSelection {
   readonly resourceVersionMatch?: string | undefined;
   readonly limit?: number | undefined;
   readonly continue?: string | undefined;
+  /** Whether `Registry.list` decodes an item at each access. For callers that read each item once. */
+  readonly isLazy?: boolean | undefined;
 }
 
 export interface ListedObjects {
@@ -114,7 +116,7 @@ interface PageRequest {
   readonly prefix: string;
   readonly after: string | undefined;
   readonly limit: number | undefined;
-  readonly matches: (object: KubeObject) => boolean;
+  readonly matches: SelectionPredicate;
   readonly pause: Pause;
   readonly isSelected: boolean;
 }

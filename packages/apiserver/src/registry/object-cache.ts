@@ -33,7 +33,7 @@ export class ObjectCache {
     const written = this.#written.get(path);
     const cached = await this.#cache.get(path);
     if (!written || written.version <= this.#cache.version) return cached;
-    return { object: this.#read(written.object, cached?.object), version: written.version };
+    return { object: this.#read(written.object, cached?.decoded), version: written.version };
   }
 
   cacheWrite(path: string, stored: StorageEntry): void {

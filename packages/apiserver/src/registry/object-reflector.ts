@@ -2,7 +2,7 @@
  * Reports all objects of a kind to a listener. Existing objects come first. Every change follows,
  * exactly once and in order. Deletions during a watch interruption are also reported.
  */
-import { keyOf, keyText, type KubeObject, type ObjectKey } from "@sagong/api";
+import { keyOf, keyText, type KubeObject, type ObjectKey, type Pause } from "@sagong/api";
 import { type Clock, sleep } from "@sagong/base";
 import type { CachedObject } from "../storage/cached-object.js";
 import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
@@ -16,6 +16,7 @@ export class ObjectReflector {
   readonly #cache: WatchCache;
   readonly #listener: ObjectListener;
   readonly #clock: Clock;
+  readonly #pause: Pause;
   readonly #closing = new AbortController();
   /** Callers that wait in `catchUp()`. */
   readonly #waiters = new Set<() => void>();
@@ -33,7 +34,8 @@ export class ObjectReflector {
   });
   readonly #done: Promise<void>;
 
-  constructor(cache: WatchCache, listener: ObjectListener, clock: Clock) {
+  constructor(cache: WatchCache, listener: ObjectListener, clock: Clock, pause: Pause) {
+    this.#pause = pause;
     this.#cache = cache;
     this.#listener = listener;
     this.#clock = clock;
@@ -82,28 +84,31 @@ export class ObjectReflector {
     const watch = await this.#cache.watch(undefined);
     this.#watch = watch;
     if (this.#closing.signal.aborted) return watch.stop();
-    this.#replaceAll(watch.initial);
+    await this.#replaceAll(watch.initial.splice(0));
     this.#reportedVersion = watch.version;
     this.#resolveReady();
     for (;;) {
       this.#wakeWaiters();
       const { changes, version } = await watch.next();
-      for (const { now, deleted } of changes) this.#notify(now, deleted);
+      for (const { now, deleted } of changes) this.#notify(now.readOnce(), deleted);
       this.#reportedVersion = version;
     }
   }
 
-  #replaceAll(initial: readonly CachedObject[]): void {
+  async #replaceAll(initial: readonly CachedObject[]): Promise<void> {
     const before = this.#known;
     this.#known = new Map();
     for (const one of initial) {
-      this.#notify(one, false);
-      before.delete(keyText(keyOf(one.object)));
+      const paused = this.#pause();
+      if (paused) await paused;
+      const object = one.readOnce();
+      this.#notify(object, false);
+      before.delete(keyText(keyOf(object)));
     }
     for (const key of before.values()) this.#listener(key, undefined);
   }
 
-  #notify({ object }: CachedObject, isGone: boolean): void {
+  #notify(object: KubeObject, isGone: boolean): void {
     const key = keyOf(object);
     if (isGone) this.#known.delete(keyText(key));
     else this.#known.set(keyText(key), key);

@@ -17,11 +17,11 @@ import {
   type Pause,
   type Resource,
   ResourceCatalogue,
+  runWithPauses,
   type ServedDefinition,
   type Stored,
 } from "@sagong/api";
 import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
-import { SharedParts } from "@sagong/api/codec";
 import { isReview, type KindDefinition, listKindOf, type StoredVersions } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock, Logger, Random } from "@sagong/base";
@@ -46,6 +46,7 @@ import { CachedLists } from "./cached-lists.js";
 import { listComponents } from "./component-statuses.js";
 import { listComputed } from "./computed-objects.js";
 import { createObject } from "./create-object.js";
+import { decodeItems, decodeItemsLazily } from "./decode-items.js";
 import { deleteObject } from "./delete-object.js";
 import { deleteUnreadable } from "./delete-unreadable.js";
 import { FieldOwnership } from "./field-ownership.js";
@@ -90,6 +91,8 @@ export interface RegistryDependencies {
   readonly storeProblem?: () => Promise<string | undefined>;
   /** Lets other requests run between the steps of a request. Default: requests never pause. */
   readonly pause?: Pause;
+  /** Number of decoded objects per watch cache. Simulations lower it. */
+  readonly maxDecoded?: number | undefined;
 }
 
 const NONE: readonly never[] = [];
@@ -121,7 +124,7 @@ export class Registry {
   readonly #objectCaches = new WeakMap<WatchCache, ObjectCache>();
   readonly #encodings = new EncodingCache(FORMS_LIMIT_BYTES);
   /** Functions that compute objects, by storage folder. */
-  readonly #computed = new Map<string, () => Promise<readonly KubeObject[]>>();
+  readonly #computed = new Map<string, (query: ListQuery) => Promise<readonly KubeObject[]>>();
   readonly #closing = new Set<Promise<void>>();
   readonly #unsubscribe: () => void;
 
@@ -244,7 +247,10 @@ export class Registry {
       clock,
       logger,
       forms: this.#encodings,
-      sharedParts: kind.group === "" && kind.resource === "pods" ? new SharedParts() : undefined,
+      maxDecoded: this.#dependencies.maxDecoded,
+      fields: this.resources.flatMap((one) =>
+        !isReview(one) && cacheKeyOf(one) === cacheKeyOf(kind) ? one.selectableFields : [],
+      ),
       // Applies defaults, like `StorageView`. Unchanged parts are taken from the previous version.
       complete: isConverted
         ? undefined
@@ -292,7 +298,7 @@ export class Registry {
   /** Serves a kind whose objects are not stored but computed for each request. */
   serveComputed<T extends KubeObject>(
     kind: KindDefinition<T>,
-    find: () => Promise<readonly T[]>,
+    find: (query: ListQuery) => Promise<readonly T[]>,
   ): void {
     this.#computed.set(kind.storage.folder, find);
     this.catalogue.add(kind);
@@ -363,7 +369,9 @@ export class Registry {
       kind: listKindOf(kind),
       apiVersion: apiVersionOf(kind),
       metadata: listMetadata(listed),
-      items: listed.items.map(({ object }) => fromStored(kind, object)),
+      items: query.isLazy
+        ? decodeItemsLazily(kind, listed.items)
+        : await runWithPauses(decodeItems(kind, listed.items), this.pause),
     };
   }
 
@@ -373,7 +381,10 @@ export class Registry {
     if (kind.storage.isComputed) {
       const find = this.#computed.get(kind.storage.folder);
       return find
-        ? listComputed(kind, query, { find, storage: this.#dependencies.storage })
+        ? listComputed(kind, query, {
+            find: () => find(query),
+            storage: this.#dependencies.storage,
+          })
         : listComponents(kind, query, this.#dependencies);
     }
     return listObjects(kind, query, {

@@ -4,10 +4,16 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import { MAX_SELECTOR_CHARACTERS, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import {
   fieldTerms,
-  parseFieldSelector,
+  NAMESPACE_FIELD,
+  parseFieldSelectorWith,
   parseLabelRequirements,
   parseLabelSelector,
 } from "@sagong/api/selectors";
+import { CachedObject } from "../storage/cached-object.js";
+import type { Field } from "../storage/object-packer.js";
+
+/** Whether an object is selected. A cached object is not decoded for this. */
+export type SelectionPredicate = (object: CachedObject | KubeObject) => boolean;
 
 export interface ListSelection {
   /** The user who asks. Default: the server itself, which may read all old versions. */
@@ -21,15 +27,19 @@ export interface ListSelection {
 export function selectionPredicate(
   resource: KindDefinition,
   { namespace, labelSelector = "", fieldSelector = "" }: ListSelection,
-): (object: KubeObject) => boolean {
+): SelectionPredicate {
   checkSelector("labelSelector", labelSelector);
   checkSelector("fieldSelector", fieldSelector);
   const labels = parseLabelSelector(labelSelector);
-  const fields = parseFieldSelector(resource, fieldSelector);
+  const fields = parseFieldSelectorWith(resource, fieldSelector, readField);
   return (object) =>
-    (namespace === undefined || object.metadata.namespace === namespace) &&
-    labels(object.metadata.labels) &&
+    (namespace === undefined || readField(object, NAMESPACE_FIELD) === namespace) &&
+    labels(object instanceof CachedObject ? object.labels : object.metadata.labels) &&
     fields(object);
+}
+
+function readField(object: CachedObject | KubeObject, field: Field): string {
+  return object instanceof CachedObject ? object.readField(field) : field.read(object);
 }
 
 /** Each term is compared with each object, and with each event of a watch. */
@@ -48,14 +58,14 @@ const OBJECTS_PER_STEP = 100;
 /** Returns the first `limit` matching items, and the number of items that were examined. */
 export function* selectItems<T extends { readonly object: KubeObject }>(
   all: readonly T[],
-  matches: (object: KubeObject) => boolean,
+  matches: SelectionPredicate,
   limit: number = Infinity,
 ): Steps<{ readonly items: T[]; readonly taken: number }> {
   const items: T[] = [];
   let taken = 0;
   while (taken < all.length && items.length < limit) {
     const item = all[taken++];
-    if (item && matches(item.object)) items.push(item);
+    if (item && matches(item instanceof CachedObject ? item : item.object)) items.push(item);
     if (taken % OBJECTS_PER_STEP === 0) yield;
   }
   return { items, taken };

@@ -27,6 +27,7 @@ import type { CacheChange } from "../storage/watch-window.js";
 import {
   type ListSelection,
   selectionCacheKey,
+  type SelectionPredicate,
   selectionPredicate,
   selectItems,
   parseResourceVersion,
@@ -55,7 +56,7 @@ export function eventObject(
   kind: ServedForm,
   { type, stored, initialEnd }: RegistryEvent,
 ): KubeObject {
-  if (type !== "BOOKMARK") return fromStored(kind, stored.object);
+  if (type !== "BOOKMARK") return fromStored(kind, stored.readOnce());
   const annotations = initialEnd ? { annotations: { [INITIAL_EVENTS_END]: "true" } } : {};
   const metadata = { ...stored.object.metadata, ...annotations };
   return { kind: kind.kind, apiVersion: apiVersionOf(kind), metadata };
@@ -81,6 +82,8 @@ export const REACH_LIMIT_MS = 3_000;
 const MIN_TIMEOUT_SECONDS = 1_800;
 /** JavaScript timers are limited to 24 days, but clients may request any timeout. */
 const MAX_TIMEOUT_SECONDS = 86_400;
+/** Other requests get a turn after this many initial events. */
+const INITIAL_GROUP_EVENTS = 500;
 
 /** Cached events by selection. Watches with the same selection share them. */
 const EVENTS = new Memo<readonly CacheChange[], readonly RegistryEvent[]>();
@@ -103,11 +106,8 @@ export async function* watchObjects(
     ? new WatchBookmarks({ clock, watch, timeoutMs: end.timeoutMs })
     : undefined;
   try {
-    const { items } = await runWithPauses(selectItems(watch.initial, matches), pause);
-    const initial: RegistryEvent[] = items.map((stored) => ({ type: "ADDED", stored }));
-    if (query.sendInitialEvents && bookmarks)
-      initial.push({ type: "BOOKMARK", stored: createBookmark(watch.version), initialEnd: true });
-    if (initial.length > 0) yield initial;
+    const hasEnd = Boolean(query.sendInitialEvents && bookmarks);
+    yield* initialEvents(watch, { matches, pause, hasEnd });
     const goesOn =
       !query.sendInitialEvents && parseResourceVersion(query.resourceVersion ?? "") > 0;
     if (goesOn) void bookmarks?.requestWhenCurrent(dependencies.cache);
@@ -135,6 +135,21 @@ export async function* watchObjects(
   }
 }
 
+/** A function of its own, so that a long watch does not keep its initial objects alive. */
+async function* initialEvents(
+  watch: CacheWatch,
+  { matches, pause, hasEnd }: { matches: SelectionPredicate; pause: Pause; hasEnd: boolean },
+): AsyncGenerator<readonly RegistryEvent[]> {
+  const { items } = await runWithPauses(selectItems(watch.initial.splice(0), matches), pause);
+  const events: RegistryEvent[] = items.map((stored) => ({ type: "ADDED", stored }));
+  if (hasEnd)
+    events.push({ type: "BOOKMARK", stored: createBookmark(watch.version), initialEnd: true });
+  for (let at = 0; at < events.length; at += INITIAL_GROUP_EVENTS) {
+    if (at > 0) await pause();
+    yield events.slice(at, at + INITIAL_GROUP_EVENTS);
+  }
+}
+
 async function startCacheWatch(
   resource: KindDefinition,
   query: WatchQuery,
@@ -157,18 +172,17 @@ async function startCacheWatch(
 
 function eventOf(
   { before, now, deleted }: CacheChange,
-  matches: (object: KubeObject) => boolean,
+  matches: SelectionPredicate,
 ): RegistryEvent | undefined {
-  const was = before !== undefined && matches(before.object);
-  const is = !deleted && matches(now.object);
+  const was = before !== undefined && matches(before);
+  const is = !deleted && matches(now);
   if (is) return { type: was ? "MODIFIED" : "ADDED", stored: now };
   if (!was) return undefined;
   // An object that no longer matches is reported as deleted, with its last matching state and the
   // version of the change.
-  const { object } = before;
   return {
     type: "DELETED",
-    stored: deleted ? now : new CachedObject({ object, version: now.version }),
+    stored: deleted ? now : new CachedObject({ object: before.readOnce(), version: now.version }),
   };
 }
 

@@ -13,6 +13,7 @@ import {
   CLUSTER_ROLE_BINDINGS,
   CLUSTER_ROLES,
   type KubeObject,
+  NO_PAUSE,
   type ObjectKey,
   PERSISTENT_VOLUMES,
   POD_CERTIFICATE_REQUESTS,
@@ -116,6 +117,8 @@ export class AccessControl {
         registry.cacheOf(kind),
         (key, object) => listener(key, object as T | undefined), // The listener belongs to the same kind.
         clock,
+        // Roles and bindings are replaced in one step, so that no request sees a mix of two states.
+        resource.resource === PODS.resource ? registry.pause : NO_PAUSE,
       );
       this.#reflectors.push(follower);
       return follower;

@@ -75,6 +75,7 @@ export async function handleDeleteCollection(call: ResourceCall): Promise<void> 
   const list = await server.registry.list(resource, {
     ...parseListOptions(call),
     resourceVersion: undefined,
+    isLazy: true,
   });
   for (const object of list.items) {
     if (call.signal.aborted) break;

@@ -29,7 +29,9 @@ interface ResponseObject {
    * Returns the encoded object. The bytes are cached under `name` if other clients may request the
    * same encoding.
    */
-  bytes(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array;
+  bytes(name: string, make: () => Uint8Array): Uint8Array;
+  /** The object's body in JSON, if it needs no encoding. */
+  readPackedJson?(): Uint8Array | undefined;
 }
 
 /** The kind of the object in a response. It comes from a resource, a subresource or a review. */
@@ -174,11 +176,12 @@ export class ObjectEncoder {
   #encodeBody(answered: ResponseObject): Uint8Array {
     const { media } = this.#options;
     const type = this.#shownType;
-    return answered.bytes(
-      this.#bodyName,
-      ({ kind: _kind, apiVersion: _apiVersion, metadata, ...rest }) =>
-        media.body(type, this.#isPartial ? { metadata } : { metadata, ...rest }),
-    );
+    return answered.bytes(this.#bodyName, () => {
+      const packed = media.bodyName === "json" && !this.#isPartial && answered.readPackedJson?.();
+      if (packed) return packed;
+      const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = answered.object;
+      return media.body(type, this.#isPartial ? { metadata } : { metadata, ...rest });
+    });
   }
 
   get #tableType(): ObjectType {
@@ -205,12 +208,13 @@ export class ObjectEncoder {
   #encodeRow(answered: ResponseObject, options: TableOptions): Uint8Array {
     const { media, accepted } = this.#options;
     const { includeObject, version } = options;
+    const { object } = answered;
     if (media.bodyName !== "json" || includeObject !== "Metadata")
-      return media.body(this.#tableType, rowOf(answered.object, options));
-    const shown = answered.bytes(`row ${version}`, (object) =>
+      return media.body(this.#tableType, rowOf(object, options));
+    const shown = answered.bytes(`row ${version}`, () =>
       encodeUtf8(`,"object":${writeJson(partialMetadata(object, accepted.version))}}`),
     );
-    const { cells } = rowOf(answered.object, { ...options, includeObject: "None" });
+    const { cells } = rowOf(object, { ...options, includeObject: "None" });
     return Buffer.concat([encodeUtf8(`{"cells":${writeJson(cells)}`), shown]);
   }
 
@@ -240,16 +244,20 @@ class ServedObject implements ResponseObject {
   }
 
   get object(): KubeObject {
-    return fromStored(this.#kind, this.#cached.object);
+    return fromStored(this.#kind, this.#cached.readOnce());
   }
 
-  bytes(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array {
-    return this.#cached.encodeCached(name, (object) => make(fromStored(this.#kind, object)));
+  bytes(name: string, make: () => Uint8Array): Uint8Array {
+    return this.#cached.encodeCached(name, make);
+  }
+
+  readPackedJson(): Uint8Array | undefined {
+    return this.#kind.storage?.form ? undefined : this.#cached.readPackedJson();
   }
 }
 
 function uncachedObject(object: KubeObject): ResponseObject {
-  return { object, bytes: (_name, make) => make(object) };
+  return { object, bytes: (_name, make) => make() };
 }
 
 function joinEvents(events: Iterable<Parts>): Parts | typeof TOO_LARGE {

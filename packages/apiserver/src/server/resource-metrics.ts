@@ -45,9 +45,14 @@ export function serveResourceMetrics(
     const found = await findSummaries(dependencies);
     return found.flatMap(({ node, summary }) => nodeMetrics(node, summary) ?? []);
   });
-  registry.serveComputed(POD_METRICS, async () => {
-    const { items } = await registry.list(POD, { resourceVersion: "0" });
-    const pods = new Map((items as readonly Stored<Pod>[]).map((pod) => [pod.metadata.uid, pod]));
+  registry.serveComputed(POD_METRICS, async ({ namespace, labelSelector }) => {
+    const query = { namespace, labelSelector, resourceVersion: "0", isLazy: true };
+    const pods = new Map<string | undefined, Pod>();
+    for (const { metadata } of (await registry.list(POD, query)).items) {
+      const { uid, name, labels } = metadata;
+      pods.set(uid, { metadata: { name, namespace: metadata.namespace, labels } });
+      await registry.pause();
+    }
     const found = await findSummaries(dependencies);
     return found.flatMap(({ summary }) =>
       summary.pods.flatMap((stats) => podMetrics(pods.get(stats.podRef.uid), stats) ?? []),

@@ -7,8 +7,8 @@ describe("EncodingCache", () => {
     const forms = new EncodingCache(10_000);
     const made: string[] = [];
     const read = (object: CachedObject): Uint8Array =>
-      object.encodeCached("json", ({ metadata }) => {
-        made.push(metadata.name ?? "");
+      object.encodeCached("json", () => {
+        made.push(object.object.metadata.name ?? "");
         return new Uint8Array(1_000);
       });
     const objects = Array.from({ length: 20 }, (_, i) => {

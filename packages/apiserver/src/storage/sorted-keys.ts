@@ -14,12 +14,6 @@ export class SortedKeys {
     if (!this.#added.delete(key)) this.#removed.add(key);
   }
 
-  clear(): void {
-    this.#sorted = [];
-    this.#added.clear();
-    this.#removed.clear();
-  }
-
   /** Keys with this prefix that come after the key `after`. */
   range(prefix: string, after = ""): readonly string[] {
     this.#mergeChanges();

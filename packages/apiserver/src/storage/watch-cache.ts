@@ -7,10 +7,10 @@
  */
 import { setMaxListeners } from "node:events";
 import { ApiError, expiredError, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
-import type { SharedParts } from "@sagong/api/codec";
 import { type Clock, errorText, type Logger, sleep, type Timer } from "@sagong/base";
 import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
+import { ObjectPacker, type PackingOptions } from "./object-packer.js";
 import { SingleFlight } from "./single-flight.js";
 import { SortedKeys } from "./sorted-keys.js";
 import type { Storage, StorageEntry, StorageWatch } from "./storage.js";
@@ -23,8 +23,8 @@ import {
 import type { CacheChange } from "./watch-window.js";
 
 export interface CacheWatch {
-  /** Objects at the start of the watch, if requested. */
-  readonly initial: readonly CachedObject[];
+  /** Objects at the start of the watch, if requested. The reader removes them, which frees them. */
+  readonly initial: CachedObject[];
   /** The watch reports changes after this version. */
   readonly version: number;
   /** Returns the new changes. Waits if there are none. */
@@ -47,6 +47,8 @@ const CATCH_UP_LIMIT_MS = 500;
 const FRESH_MS = 75_000;
 /** Interval of progress requests while a caller waits for a version. */
 const REACH_POLL_MS = 20;
+/** Number of objects that are read from the store, and decoded, at a time. */
+const RELIST_PAGE_KEYS = 1_000;
 
 /** Selects a part of the resource. */
 export interface CacheRange {
@@ -62,14 +64,12 @@ export interface CacheList {
   readonly version: number;
 }
 
-export interface WatchCacheDependencies {
+export interface WatchCacheDependencies extends PackingOptions {
   readonly storage: Storage;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Cache of encodings, which may be shared. Default: a separate one. */
   readonly forms?: EncodingCache;
-  /** Saves memory if the resource has many similar objects. */
-  readonly sharedParts?: SharedParts | undefined;
   /**
    * Completes an object before it is cached. `before` is the previous cached version. Parts that
    * are unchanged since `before` need no further processing.
@@ -88,8 +88,9 @@ const BY_ITS_READER = new WatchStoppedError("stopped");
 export class WatchCache {
   readonly #prefix: string;
   readonly #dependencies: WatchCacheDependencies;
-  readonly #objects = new Map<string, CachedObject>();
-  readonly #keys = new SortedKeys();
+  #objects = new Map<string, CachedObject>();
+  #packer: ObjectPacker | undefined;
+  #keys = new SortedKeys();
   readonly #encodings: EncodingCache;
   /** Callers share one request to the store, and wait for the same batch of changes. */
   readonly #catchUp = new SingleFlight(() => this.#catchUpOnce());
@@ -161,8 +162,9 @@ export class WatchCache {
     return this.#objects.get(key)?.bytes || undefined;
   }
 
-  #range({ prefix = this.#prefix, after }: CacheRange = {}): readonly CachedObject[] {
-    return this.#keys.range(prefix, after).flatMap((key) => this.#objects.get(key) ?? []);
+  #range({ prefix = this.#prefix, after }: CacheRange = {}): CachedObject[] {
+    const objects = this.#keys.range(prefix, after).map((key) => this.#objects.get(key));
+    return objects.filter((object) => object !== undefined);
   }
 
   /**
@@ -238,7 +240,7 @@ export class WatchCache {
     return this.#createWatch(this.#broadcaster.watchFromNow());
   }
 
-  #createWatch(watcher: ChangeWatcher, initial: readonly CachedObject[] = []): CacheWatch {
+  #createWatch(watcher: ChangeWatcher, initial: CachedObject[] = []): CacheWatch {
     if (this.#closing.signal.aborted)
       this.#broadcaster.stop(watcher, new WatchStoppedError(SHUTTING_DOWN));
     return {
@@ -317,31 +319,42 @@ export class WatchCache {
 
   /** Loads the whole list, at the start or after missed changes were compacted. */
   async #relist(): Promise<void> {
-    const { items, version } = await this.#dependencies.storage.list(this.#prefix);
+    const { storage } = this.#dependencies;
+    // Readers see the old objects until the new ones are complete (C1).
+    const objects = new Map<string, CachedObject>();
+    const keys = new SortedKeys();
+    this.#packer = new ObjectPacker(this.#dependencies, () => objects.size);
+    let page = await storage.list(this.#prefix, { limit: RELIST_PAGE_KEYS });
+    const { version } = page;
+    for (;;) {
+      for (const item of page.items) {
+        objects.set(item.key, this.#createCached(item));
+        keys.add(item.key);
+      }
+      if (!page.more) break;
+      if (this.#closing.signal.aborted) return;
+      const after = page.items.at(-1)?.key;
+      page = await storage.list(this.#prefix, { after, version, limit: RELIST_PAGE_KEYS });
+    }
     this.#broadcaster.restart(version, expiredError("too old resource version"));
-    this.#objects.clear();
-    this.#keys.clear();
-    for (const item of items) this.#set(item.key, item);
+    this.#objects = objects;
+    this.#keys = keys;
     this.#lastChangeVersion = version;
     this.#advance(version);
     this.#isReady = true;
     this.#resolveReady();
   }
 
-  #set(key: string, { object, version, bytes }: StorageEntry): CachedObject {
-    const { complete, sharedParts } = this.#dependencies;
-    const before = this.#objects.get(key);
-    if (!before) this.#keys.add(key);
-    const whole = complete ? complete(object, before?.object) : object;
-    const shared = sharedParts?.share(whole, before?.object) ?? whole;
-    const cached = new CachedObject({ object: shared, version, bytes }, this.#encodings);
-    this.#objects.set(key, cached);
-    return cached;
+  #createCached({ object, version, bytes }: StorageEntry, before?: CachedObject): CachedObject {
+    const whole = this.#dependencies.complete?.(object, before?.decoded) ?? object;
+    return new CachedObject({ object: whole, version, bytes }, this.#encodings, this.#packer);
   }
 
   #put(key: string, stored: StorageEntry): void {
     const before = this.#objects.get(key);
-    const now = this.#set(key, stored);
+    const now = this.#createCached(stored, before);
+    if (!before) this.#keys.add(key);
+    this.#objects.set(key, now);
     this.#record({ version: stored.version, before, now, deleted: false });
   }
 
@@ -350,8 +363,8 @@ export class WatchCache {
     if (!before) return;
     this.#objects.delete(key);
     this.#keys.remove(key);
-    const { object, bytes } = before;
-    const now = new CachedObject({ object, version, bytes }, this.#encodings);
+    const last = { object: before.readOnce(), version, bytes: before.bytes };
+    const now = new CachedObject(last, this.#encodings, this.#packer);
     this.#record({ version, before, now, deleted: true });
   }
 

@@ -42,7 +42,7 @@ export class WatchWindow {
 
   /** Drops all changes up to `version`. */
   restart(version: number): void {
-    releaseEncodings(this.#changes);
+    releaseVersions(this.#changes);
     this.#changes = [];
     this.#bytes = 0;
     this.#start = version;
@@ -105,14 +105,14 @@ export class WatchWindow {
     this.#start = isShared ? last + 1 : last;
     const dropped = this.#changes.length - kept.length;
     this.#seen = Math.max(0, this.#seen - dropped);
-    releaseEncodings(this.#changes.slice(0, dropped));
+    releaseVersions(this.#changes.slice(0, dropped));
     this.#changes = kept;
     this.#bytes = bytesOf(kept);
   }
 }
 
-/** Frees the encodings of versions that are neither current nor in the window. */
-function releaseEncodings(changes: readonly CacheChange[]): void {
+/** Releases the versions that are neither current nor in the window. */
+function releaseVersions(changes: readonly CacheChange[]): void {
   for (const { before, now, deleted } of changes) {
     before?.release();
     if (deleted) now.release();

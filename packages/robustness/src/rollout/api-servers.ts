@@ -99,6 +99,7 @@ export class ApiServers {
       random,
       logger: silentLogger,
       newUid: () => uid(random),
+      maxDecoded: 4, // Most pods are packed, as in a large cluster.
     });
     registry.serveComputed(POD_METRICS, () => Promise.resolve(metrics()));
     const client = new InProcessClient({ registry, schema: this.#schema, clock });

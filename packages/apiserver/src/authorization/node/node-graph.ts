@@ -8,13 +8,11 @@
  * Pure.
  */
 import { keyText, type ObjectKey } from "@sagong/api";
-import { equalTrees } from "@sagong/api/codec";
-import { BACKUP } from "@sagong/api/extensions";
+import { SharedParts } from "@sagong/api/codec";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
 import { podReferences } from "./pod-references.js";
 
 interface KnownPod {
-  readonly pod: Pod;
   readonly node: string;
   readonly references: readonly string[];
 }
@@ -33,6 +31,8 @@ export class NodeGraph {
   readonly #mounted = new Map<string, Set<string>>();
   /** The owning node of each node-specific object, by resource and key. */
   readonly #owned = new Map<string, string>();
+  /** Pods of one template have equal references. */
+  #sharedParts: SharedParts | undefined;
 
   /** Whether the object is related to the node. */
   isRelated(node: string, resource: string, key: ObjectKey): boolean {
@@ -55,7 +55,6 @@ export class NodeGraph {
   setPod(key: ObjectKey, pod: Pod | undefined): void {
     const text = graphKey("pods", key);
     const before = this.#pods.get(text);
-    if (pod && before && hasSameReferences(pod, before.pod)) return;
     if (before) {
       for (const one of before.references) this.#count(one, before.node, -1);
       this.#pods.delete(text);
@@ -67,7 +66,7 @@ export class NodeGraph {
       graphKey(resource, { namespace, name }),
     );
     for (const one of references) this.#count(one, node, 1);
-    this.#pods.set(text, { pod, node, references });
+    this.#pods.set(text, (this.#sharedParts ??= new SharedParts()).share({ node, references }));
   }
 
   /** `volume` is undefined if it was deleted. */
@@ -107,22 +106,6 @@ export class NodeGraph {
 
 function graphKey(resource: string, key: ObjectKey): string {
   return `${resource} ${keyText(key)}`;
-}
-
-/**
- * Whether the pod still uses the same objects. A bound pod gets new references only from ephemeral
- * containers, generated claims and the annotation for backups.
- */
-function hasSameReferences(now: Pod, before: Pod): boolean {
-  return (
-    now.metadata.uid === before.metadata.uid &&
-    now.metadata.annotations?.[BACKUP] === before.metadata.annotations?.[BACKUP] &&
-    now.spec?.nodeName === before.spec?.nodeName &&
-    now.spec?.ephemeralContainers?.length === before.spec?.ephemeralContainers?.length &&
-    equalTrees(now.status?.resourceClaimStatuses, before.status?.resourceClaimStatuses) &&
-    now.status?.extendedResourceClaimStatus?.resourceClaimName ===
-      before.status?.extendedResourceClaimStatus?.resourceClaimName
-  );
 }
 
 /** Secrets that a node needs to mount the volume (pkg/api/v1/persistentvolume, VisitPVSecretNames). */
