@@ -295,7 +295,7 @@ describe("damage that a running member finds", () => {
     store.distrustIndex();
 
     // The background work goes on until the member is closed.
-    vi.spyOn(store.index.runSet, "mergeStep").mockReturnValue();
+    vi.spyOn(store.index.runSet, "mergeStep").mockReturnValue(true);
     const defer = (step: () => void): void => step();
     const merges = createMergeLoop({ ...state, clock, logger, defer, onError: () => {} });
     merges.wake();

@@ -3,6 +3,8 @@
  * Bundles the JavaScript of the package into readable modules with shared chunks. The command line
  * still loads code per command. Small libraries of plain JavaScript are included.
  */
+import { createHash } from "node:crypto";
+import { resolve } from "node:path";
 import { rolldown } from "rolldown";
 import { withSharedShapesAsPrinted } from "../shared-shapes.mjs";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
@@ -19,6 +21,9 @@ const ENTRIES = {
   main: "packages/cli/src/main.ts",
 };
 
+/** Matches the URL of a worker thread's built program, such as `../../dist/state/job-worker.js`. */
+const WORKER_URL = /new URL\("([./]+)dist\/([\w/-]+\/)?([\w-]+-worker)\.js", import\.meta\.url\)/;
+
 /**
  * Writes the modules and returns the paths of all included modules.
  * @param {{ root: string, folder: string, external: readonly string[] }} options
@@ -26,9 +31,9 @@ const ENTRIES = {
  * @returns {Promise<readonly string[]>}
  */
 export async function bundlePrograms({ root, folder, external }) {
-  const bundle = await rolldown({
+  /** @type {import("rolldown").InputOptions} */
+  const common = {
     cwd: root,
-    input: ENTRIES,
     platform: "node",
     external: [...external],
     // Sagong's modules have no side effects when they are loaded. Therefore a command loads only
@@ -36,12 +41,21 @@ export async function bundlePrograms({ root, folder, external }) {
     // loads half as much code, and `sagong kv` a sixth.
     treeshake: { moduleSideEffects: (id) => !id.startsWith(`${root}packages/`) },
     resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
+  };
+  const bundle = await rolldown({
+    ...common,
+    input: ENTRIES,
     // Copies files that are read with `new URL("…", import.meta.url)` and corrects their paths.
     experimental: { resolveNewUrlToAsset: true },
     // Chunk groups that omit some of their imported modules need this option. The entries still
     // export the same names.
     preserveEntrySignatures: "allow-extension",
-    plugins: [commitPlugin(root), lazyEntriesPlugin(root), tidyOutputPlugin()],
+    plugins: [
+      commitPlugin(root),
+      workersPlugin(common),
+      lazyEntriesPlugin(root),
+      tidyOutputPlugin(),
+    ],
     onLog: (level, log) => {
       throw new Error(`Cannot bundle: ${level}: ${log.message}`);
     },
@@ -94,6 +108,38 @@ function commitPlugin(root) {
     transform: {
       filter: { id: versions },
       handler: (code) => withCommitStamp(code, commitOf(root)),
+    },
+  };
+}
+
+/**
+ * Bundles the program of each worker thread into one file, so that a worker loads only its own code.
+ * @param {import("rolldown").InputOptions} options
+ * @returns {import("rolldown").Plugin}
+ */
+function workersPlugin(options) {
+  return {
+    name: "workers",
+    transform: {
+      filter: { code: WORKER_URL },
+      async handler(code, id) {
+        const [url = "", up = "", folder = "", name] = WORKER_URL.exec(code) ?? [];
+        const input = resolve(id, "..", up, "src", folder, `${name}.ts`);
+        const bundle = await rolldown({ ...options, input });
+        const { output } = await bundle.generate({
+          codeSplitting: false,
+          comments: { jsdoc: false },
+        });
+        await bundle.close();
+        const source = output[0].code;
+        const hash = createHash("sha256").update(source).digest("hex").slice(0, 8);
+        const file = this.emitFile({
+          type: "asset",
+          fileName: `chunks/${name}-${hash}.js`,
+          source,
+        });
+        return code.replace(url, `new URL(import.meta.ROLLUP_FILE_URL_${file})`);
+      },
     },
   };
 }

@@ -26,6 +26,7 @@ import type { EtcdSource } from "../follow/etcd-source.js";
 import { registerEventLoopLag } from "../http/event-loop-lag.js";
 import type { AcceptSocket } from "../http/gateway-socket.js";
 import { registerNetworkMetrics } from "../http/network-metrics.js";
+import { WorkerJobThread } from "../state/worker-job-thread.js";
 import { openTls } from "../tls/open-tls.js";
 import { type RunningMember, startMember } from "./member.js";
 import { MemberListeners, type MemberTls } from "./member-listeners.js";
@@ -105,6 +106,7 @@ class Store implements RunningStore {
   readonly #fatalListeners = new Set<(error: unknown) => void>();
   readonly #listeners = new MemberListeners();
   #member: RunningMember | undefined;
+  #jobThread: WorkerJobThread | undefined;
   #source: EtcdSource | undefined;
   #stopLagGauges: (() => void) | undefined;
   #isReady = false;
@@ -182,6 +184,7 @@ class Store implements RunningStore {
     const logger = this.#logger.with({ member: idText(identity.memberId) });
     this.#logger = logger;
     const transport = createRaftTransport(identity, { ...peers, logger });
+    this.#jobThread = new WorkerJobThread(clock, logger);
     const member = await startMember(config, {
       identity,
       disk,
@@ -191,6 +194,7 @@ class Store implements RunningStore {
       logger,
       randomSeed: this.#randomSeed,
       heapBytes: this.#heapBytes,
+      jobThread: this.#jobThread,
       jwtKeys,
       source: this.#source,
       afterCurrent: (callback) => process.nextTick(callback),
@@ -293,6 +297,7 @@ class Store implements RunningStore {
     this.#stopLagGauges?.();
     if (alive) await this.#member?.handLeadershipOver();
     await this.#member?.close();
+    await this.#jobThread?.close();
     await this.#source?.close();
     if (alive) await this.#listeners.peer.close(0);
     await this.#member?.closeState().catch((error: unknown) => {

@@ -12,6 +12,7 @@ import type { MemberDisk } from "../disk/member-disk.js";
 import type { EtcdSource } from "../follow/etcd-source.js";
 import type { StoreMetrics } from "../http/store-metrics.js";
 import type { ClientActivity } from "../rpc/client-activity.js";
+import type { JobThread } from "../mvcc/job-host.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
 import type { OpenState } from "../state/open-state.js";
 
@@ -46,6 +47,8 @@ export interface MemberDependencies {
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
   readonly heldBytesMax?: number;
+  /** Does large merges and verifications. Default: the main thread does them. */
+  readonly jobThread?: JobThread | undefined;
   /** Replaces other limits of the store. */
   readonly storeLimits?: Partial<StoreLimits> | undefined;
   /**
@@ -76,6 +79,7 @@ export interface MemberContext extends Pick<
   | "jwtKeys"
   | "source"
   | "heapBytes"
+  | "jobThread"
 > {
   readonly config: StoreConfig;
   readonly state: OpenState;

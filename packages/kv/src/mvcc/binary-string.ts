@@ -4,17 +4,17 @@
  */
 const CHUNK = 4_096;
 
-type Slice = (this: Uint8Array, start: number, end: number) => string;
+interface NativeMethods {
+  readonly latin1Slice?: (this: Uint8Array, start: number, end: number) => string;
+  readonly latin1Write?: (this: Uint8Array, text: string, at: number, length: number) => number;
+}
 
-/** Node creates such a string seven times as fast as JavaScript code. */
-const nativeSlice: Slice | undefined = findNativeSlice();
+/** Node converts such strings several times as fast as JavaScript code. */
+const { latin1Slice: nativeSlice, latin1Write: nativeWrite } = findNativeMethods();
 
-function findNativeSlice(): Slice | undefined {
+function findNativeMethods(): NativeMethods {
   const buffer: unknown = Reflect.get(globalThis, "Buffer");
-  if (typeof buffer !== "function") return undefined;
-  // Node's Buffer has this method.
-  const prototype = buffer.prototype as { readonly latin1Slice?: Slice };
-  return prototype.latin1Slice;
+  return typeof buffer === "function" ? buffer.prototype : {};
 }
 
 export function toBinaryString(bytes: Uint8Array, start = 0, end: number = bytes.length): string {
@@ -35,6 +35,13 @@ export function fromBinaryString(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
   return bytes;
+}
+
+/** `into` must have room for the text. Returns the offset after the text. */
+export function writeBinaryString(text: string, into: Uint8Array, at: number): number {
+  if (nativeWrite) nativeWrite.call(into, text, at, text.length);
+  else into.set(fromBinaryString(text), at);
+  return at + text.length;
 }
 
 /** Returns the number of leading bytes in which two keys are equal. */

@@ -45,7 +45,6 @@ export const PREPARED_SPACES: readonly number[] = [
   SPACE_REVISION,
   SPACE_INDEX_FILE,
 ];
-const MERGE_ENTRIES = 100_000;
 /** Maximum number of small blocks that are noted for a merge. */
 const SMALL_BLOCKS_MAX = 10_000;
 
@@ -112,7 +111,10 @@ export class IndexBuilder {
       if (key[BLOCK_KEY_BYTES - 1] === KIND_DEAD) this.#list = value;
       else entries.push(this.#addBlock(VersionBlock.read(value, revisionOfKey(key))));
       if (this.#data.wantsCheckpoint) this.#data.writeRuns();
-      while (this.#data.isMerging) this.#data.mergeStep(MERGE_ENTRIES);
+      while (this.#data.isMerging) {
+        this.#data.mergeStep(Infinity);
+        this.#data.finishMerges();
+      }
     }
     if (entries.length > 0) log.directory.append(entries);
     this.#backend.commit();

@@ -31,6 +31,8 @@ import type { IndexEntry } from "./keys/index-entry.js";
 import type { KeyIndex } from "./keys/key-index.js";
 import { OperationCounts } from "./operation-counts.js";
 import { endOf } from "./revision.js";
+import type { Offload } from "./running-job.js";
+import { Scrub } from "./scrub.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
 import { StoredData } from "./stored-data.js";
 import { type Version, VersionHead } from "./version-bytes.js";
@@ -51,11 +53,8 @@ export interface HashResult {
 
 /** A checkpoint of the index is also due after this many bytes of values, because a start reads them. */
 const UNINDEXED_BYTES_MAX = 16 * 1024 * 1024;
-/**
- * Each change pays for this much of a merge. Under load, the background alone would fall behind, and
- * every lookup would have to ask more runs.
- */
-const MERGED_ENTRIES_PER_CHANGE = 12;
+/** While merges lag, each change pays for this much of a merge. This slows the writers down. */
+const MERGED_BYTES_PER_CHANGE = 512;
 /** A transaction keeps the changes of this many slices for watchers. They read larger ones from the blocks. */
 const KEPT_SLICES_MAX = 16;
 
@@ -71,7 +70,7 @@ export class MvccStore {
   #data: StoredData;
   #cleanUp: CleanUp;
   /** Reads the data that was not verified when it was loaded. */
-  #verification: Iterator<number, void> | undefined;
+  #verification: Scrub | undefined;
   #batchChanges = 0;
   #revision = 1;
   #compactRevision = 0;
@@ -122,7 +121,7 @@ export class MvccStore {
     this.#compactRevision = compactRevision;
     this.#data = data;
     this.#cleanUp = new CleanUp(data, this.#backend);
-    this.#verification = isVerified ? undefined : data.verify(revision);
+    this.#verification = isVerified ? undefined : new Scrub(data, revision);
     this.#backend.join(data);
   }
 
@@ -318,7 +317,10 @@ export class MvccStore {
     const { wantsCheckpoint, isMerging } = this.#data;
     const isDue = wantsCheckpoint || this.#data.unindexedBytes >= UNINDEXED_BYTES_MAX;
     if (isDue) this.#data.checkpoint(this.#revision);
-    if (isMerging) this.mergeStep(MERGED_ENTRIES_PER_CHANGE * changes);
+    for (const { runSet } of [this.index, this.leases.index]) {
+      if (runSet.isLagging) runSet.mergeStep(MERGED_BYTES_PER_CHANGE * changes);
+      runSet.finishMerge();
+    }
     if (isDue || isMerging) this.#backend.commit();
   }
 
@@ -326,8 +328,14 @@ export class MvccStore {
     return this.#data.isMerging;
   }
 
-  mergeStep(entriesMax: number): void {
-    this.#data.mergeStep(entriesMax);
+  /**
+   * Returns false if there is nothing to do for now. A merge goes on during a paused batch, but
+   * finishes only after it.
+   */
+  mergeStep(bytesMax: number, offload?: Offload): boolean {
+    const hasWork = this.#data.mergeStep(bytesMax, offload);
+    if (this.isReadable) this.#data.finishMerges();
+    return hasWork;
   }
 
   /** Number of changes of the current transaction so far. */
@@ -384,12 +392,8 @@ export class MvccStore {
   }
 
   /** Verifies about `bytesMax` more bytes. Returns true at the end. Throws `DamagedDatabaseError`. */
-  verifyStep(bytesMax: number): boolean {
-    for (let bytes = 0; this.#verification && bytes < bytesMax;) {
-      const { done, value } = this.#verification.next();
-      if (done) this.#verification = undefined;
-      else bytes += value;
-    }
+  verifyStep(bytesMax: number, offload?: Offload): boolean {
+    if (this.#verification?.step(bytesMax, offload) === "done") this.#verification = undefined;
     return this.isVerified;
   }
 

@@ -8,10 +8,17 @@
  * O4 the record names no run with uncommitted changes.
  */
 import { IndexRecord } from "../gen/store.js";
-import { type Backend, type DeferredWriter, INDEX_RECORD_KEY, type WritePair } from "./backend.js";
+import {
+  type Backend,
+  type DeferredWriter,
+  INDEX_RECORD_KEY,
+  type IndexFiles,
+  type WritePair,
+} from "./backend.js";
 import { sealValue } from "./checksummed-value.js";
 import { KeyIndex } from "./keys/key-index.js";
-import { BEFORE_ALL } from "./revision.js";
+import type { Run } from "./keys/run.js";
+import type { Offload } from "./running-job.js";
 import type { StoreLimits } from "./store-limits.js";
 import { VersionLog } from "./version-log.js";
 import { LeaseIndex } from "./keys/lease-index.js";
@@ -25,6 +32,8 @@ export class StoredData implements DeferredWriter {
   readonly log: VersionLog;
   readonly index: KeyIndex;
   readonly leases: LeaseIndex;
+  readonly files: IndexFiles;
+  readonly limits: StoreLimits;
   indexedRevision = 1;
   /** The size of the values after that revision. */
   unindexedBytes = 0;
@@ -36,6 +45,8 @@ export class StoredData implements DeferredWriter {
   #committedRuns: RunRecords | undefined;
 
   constructor(backend: Backend, limits: StoreLimits) {
+    this.files = backend.indexFiles;
+    this.limits = limits;
     this.log = new VersionLog(backend, limits);
     this.index = new KeyIndex(backend.indexFiles, limits);
     this.leases = new LeaseIndex(new KeyIndex(backend.indexFiles, limits, this.index));
@@ -55,9 +66,19 @@ export class StoredData implements DeferredWriter {
     return this.index.runSet.isMerging || this.leases.index.runSet.isMerging;
   }
 
-  mergeStep(entriesMax: number): void {
-    this.index.runSet.mergeStep(entriesMax);
-    this.leases.index.runSet.mergeStep(entriesMax);
+  /** Returns false if all merges wait for another thread, or if there are none. */
+  mergeStep(bytesMax: number, offload?: Offload): boolean {
+    const hasWork = this.index.runSet.mergeStep(bytesMax, offload);
+    return this.leases.index.runSet.mergeStep(bytesMax, offload) || hasWork;
+  }
+
+  finishMerges(): void {
+    this.index.runSet.finishMerge();
+    this.leases.index.runSet.finishMerge();
+  }
+
+  get runs(): readonly Run[] {
+    return [...this.index.runSet.runs, ...this.leases.index.runSet.runs];
   }
 
   get #runRecords(): RunRecords {
@@ -82,7 +103,7 @@ export class StoredData implements DeferredWriter {
   }
 
   /**
-   * Moves uncommitted changes into a run, so that a large batch needs little heap. No merge may go on
+   * Moves uncommitted changes into a run, so that a large batch needs little heap. No merge may finish
    * until the checkpoint at the batch's end.
    */
   spill(): void {
@@ -97,35 +118,6 @@ export class StoredData implements DeferredWriter {
 
   get hasSpilled(): boolean {
     return this.#committedRuns !== undefined;
-  }
-
-  /**
-   * Reads all blocks up to a revision and all runs from the disk, and yields the size of each piece.
-   * The data may change between two pieces. Throws `DamagedDatabaseError`.
-   */
-  *verify(lastRevision: number): Generator<number, void> {
-    const { log, index, leases } = this;
-    const runs = [index, leases.index].flatMap(({ runSet }) =>
-      runSet.runs.map((run) => ({ run, runSet })),
-    );
-    let entry = log.directory.after(BEFORE_ALL);
-    for (; entry && entry.first.main <= lastRevision; entry = log.directory.after(entry.first)) {
-      const block = log.read(entry);
-      const dead = log.deadRevisionsOf(entry);
-      for (let i = 0, next = 0; i < block.count; i++) {
-        if (dead[next] === block.mainAt(i) && dead[next + 1] === block.subAt(i)) next += 2;
-        else block.check(i);
-      }
-      yield entry.bytes;
-    }
-    for (const { run, runSet } of runs) {
-      // A merge may replace the run. It verifies each page that it reads.
-      for (const pages = run.verify(); runSet.runs.includes(run);) {
-        const { done, value } = pages.next();
-        if (done) break;
-        yield value;
-      }
-    }
   }
 
   get waitingBytes(): number {

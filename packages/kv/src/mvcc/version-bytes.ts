@@ -4,6 +4,7 @@
  * can be sent to clients as they are stored.
  */
 import { MessageDecodeError, Reader } from "@sagong/rpc/message";
+import { writeBinaryString } from "./binary-string.js";
 
 /** A version to write. `key` has one character per byte, as in the index. */
 export interface Version {
@@ -37,7 +38,7 @@ export function writeVersion(version: Version, into: Uint8Array, start: number):
   if (key.length > 0) {
     into[at++] = TAG_KEY;
     at = writeVarint(key.length, into, at);
-    for (let i = 0; i < key.length; i++) into[at++] = key.charCodeAt(i);
+    at = writeBinaryString(key, into, at);
   }
   if (createRevision > 0) {
     into[at++] = TAG_CREATE_REVISION;

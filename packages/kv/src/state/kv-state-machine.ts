@@ -36,6 +36,7 @@ import {
 import { Lessor } from "../lease/lessor.js";
 import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
 import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.js";
+import type { JobThread } from "../mvcc/job-host.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { readMark } from "../mvcc/open-store.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
@@ -51,6 +52,7 @@ export interface KvStateMachineParts {
   readonly applier: Applier;
   readonly watchable: WatchableStore;
   readonly membership: Membership;
+  readonly jobThread?: JobThread | undefined;
   readonly clock: Clock;
   readonly logger?: Logger | undefined;
 }
@@ -112,7 +114,7 @@ export class KvStateMachine implements StateMachine {
 
   /** Rejects if the database is damaged. */
   static async open(parts: KvStateMachineParts): Promise<KvStateMachine> {
-    const loaded = await loadState({ ...parts, limits: parts.store.limits });
+    const loaded = await loadState({ ...parts, limits: parts.store.limits, verifies: "if small" });
     parts.store.restoreState(loaded.mark, loaded);
     return new KvStateMachine(parts, loaded.mark);
   }
@@ -267,7 +269,7 @@ export class KvStateMachine implements StateMachine {
       await medium.installSnapshot(chunks, {
         // Until the snapshot has replaced the database, readers use the old state.
         inspect: async (snapshot) => {
-          checkMark((await this.#loadAside(snapshot, Infinity)).mark, metadata);
+          checkMark((await this.#loadAside(snapshot, "always")).mark, metadata);
           await onWhole();
         },
         beforeSwap: () => {
@@ -278,7 +280,7 @@ export class KvStateMachine implements StateMachine {
           this.#replacement.catch(() => {}); // There may be no reader that waits for this promise.
         },
       });
-      next = await this.#loadAside(medium, 0);
+      next = await this.#loadAside(medium, "never");
     } catch (error) {
       ends.reject(error);
       throw error;
@@ -300,7 +302,7 @@ export class KvStateMachine implements StateMachine {
   /** Loads a state without changing the one that is served. */
   async #loadAside(
     medium: StateMedium,
-    verifiedAtStartBytes: number,
+    verifies: "always" | "never",
   ): Promise<LoadedState & LoadedParts> {
     const { store, auth, membership } = this.#parts;
     const parts = {
@@ -308,8 +310,8 @@ export class KvStateMachine implements StateMachine {
       auth: auth.createEmpty(),
       membership: membership.createEmpty(),
     };
-    const limits = { ...store.limits, verifiedAtStartBytes };
-    return { ...parts, ...(await loadState({ ...this.#parts, ...parts, medium, limits })) };
+    const options = { ...this.#parts, ...parts, medium, limits: store.limits, verifies };
+    return { ...parts, ...(await loadState(options)) };
   }
 }
 

@@ -11,12 +11,14 @@ import type { AppliedMark } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import { SPACE_BLOCK } from "../mvcc/backend.js";
 import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
+import type { JobThread } from "../mvcc/job-host.js";
 import {
   DamagedDatabaseError,
   EMPTY_REVISION,
   END_OF_SMALL_PAIRS,
   StoreLoader,
 } from "../mvcc/open-store.js";
+import { Scrub } from "../mvcc/scrub.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
 import { StoredData } from "../mvcc/stored-data.js";
 
@@ -27,6 +29,9 @@ interface LoadOptions {
   readonly auth: AuthStore;
   readonly membership: Membership;
   readonly limits: StoreLimits;
+  /** A start verifies only a small store. A snapshot is verified in full, before it is installed. */
+  readonly verifies: "if small" | "always" | "never";
+  readonly jobThread?: JobThread | undefined;
   readonly clock: Clock;
   readonly logger?: Logger | undefined;
 }
@@ -75,24 +80,33 @@ export function isDamage(error: unknown): boolean {
 
 async function openIndex(
   loader: StoreLoader,
-  { limits, clock, logger }: LoadOptions,
+  { limits, verifies, jobThread, clock, logger }: LoadOptions,
 ): Promise<OpenIndex | undefined> {
   try {
     const data = loader.openIndex();
     if (!data) return undefined;
-    const isVerified = data.log.bytes < limits.verifiedAtStartBytes;
-    let bytes = 0;
-    for (const piece of isVerified ? data.verify(Infinity) : []) {
-      bytes += piece;
-      if (bytes < VERIFIED_BYTES_A_TURN) continue;
-      bytes = 0;
-      await new Promise<void>((resolve) => clock.schedule(0, resolve));
-    }
+    const isSmall = data.log.bytes < limits.verifiedAtStartBytes;
+    const isVerified = verifies === "if small" ? isSmall : verifies === "always";
+    if (isVerified) await verifyAll(data, clock, isSmall ? undefined : jobThread);
     return { data, isVerified };
   } catch (error) {
     if (!isDamage(error)) throw error;
     logger?.warn("the index cannot be used: checking all data", { error: errorText(error) });
     return undefined;
+  }
+}
+
+async function verifyAll(data: StoredData, clock: Clock, thread?: JobThread): Promise<void> {
+  const scrub = new Scrub(data, Infinity);
+  let resume: (() => void) | undefined;
+  const offload = thread && { thread, wake: () => resume?.() };
+  for (;;) {
+    const progress = scrub.step(VERIFIED_BYTES_A_TURN, offload);
+    if (progress === "done") return;
+    await new Promise<void>((resolve) => {
+      if (progress === "waiting") resume = resolve;
+      else clock.schedule(0, resolve);
+    });
   }
 }
 

@@ -16,6 +16,7 @@ import { Membership } from "../cluster/membership.js";
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { Lessor } from "../lease/lessor.js";
+import type { JobThread } from "../mvcc/job-host.js";
 import { MvccStore } from "../mvcc/mvcc-store.js";
 import { DamagedDatabaseError } from "../mvcc/open-store.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
@@ -56,6 +57,8 @@ export interface OpenStateDependencies {
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
   readonly heldBytesMax?: number;
+  /** Does large merges and verifications. Default: the main thread does them. */
+  readonly jobThread?: JobThread | undefined;
   /** Replaces other limits of the store. */
   readonly storeLimits?: Partial<StoreLimits> | undefined;
   /** The seed of the tree of watched ranges. Default: 0. */
@@ -92,7 +95,7 @@ async function open(
   { startsAnew }: { readonly startsAnew: boolean },
 ): Promise<OpenState> {
   const { disk, clock, identity, onFsync, segmentBytes, heldBytesMax, defer } = dependencies;
-  const { onStorageError: onError, onWritten } = dependencies;
+  const { onStorageError: onError, onWritten, logger, jobThread } = dependencies;
   const medium = await disk.openMedium({
     clock,
     onError,
@@ -111,7 +114,7 @@ async function open(
     const watchable = new WatchableStore(store, { clock, seed: dependencies.randomSeed });
     const parts = { medium, store, lessor, auth, applier, watchable, membership, clock };
     const startedMs = clock.monotonicMs();
-    const machine = await openMachine({ ...parts, logger: dependencies.logger }, disk);
+    const machine = await openMachine({ ...parts, logger, jobThread }, disk);
     const openLogOf = ({ clusterId, memberId, members }: ClusterIdentity): Promise<LogStorage> =>
       disk.openLog({
         clusterId,
@@ -127,7 +130,7 @@ async function open(
     const isEmpty = machine.appliedIndex === 0 && !(await disk.hasLog());
     const rejoinPoint = await claimDataDir(disk, { identity, isEmpty });
     const log = await openLogOf(identity);
-    dependencies.logger.info("data directory opened", {
+    logger.info("data directory opened", {
       dir: disk.root,
       revision: store.revision,
       keys: store.index.countLive({ start: "", end: undefined }),

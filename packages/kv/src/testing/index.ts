@@ -53,3 +53,4 @@ export { simulateRebuilds } from "./simulate-rebuilds.js";
 export { randomLimits, TINY_LIMITS } from "./tiny-limits.js";
 export { STORE_LIMITS } from "../mvcc/store-limits.js";
 export { HTTP_ROUTES, servedMethods } from "./routes.js";
+export { JobHost, type JobThread } from "../mvcc/job-host.js";

@@ -28,8 +28,8 @@ import { WatchableStore, type WatchableStoreOptions } from "../watch/watchable-s
 
 export const text = (value: string): Uint8Array => encodeUtf8(value);
 
-/** Each request merges so few entries that several merges are under way at once. */
-const MERGED_ENTRIES = 7;
+/** Each request merges only one leaf, so that several merges are under way at once. */
+const MERGED_BYTES = 1;
 
 export class StateFixture {
   readonly backend: MemoryBackend = new MemoryBackend();
@@ -105,7 +105,7 @@ export class StateFixture {
       this.backend.commit();
       this.store.afterCommit();
     }
-    this.store.mergeStep(MERGED_ENTRIES);
+    this.store.mergeStep(MERGED_BYTES);
     if ("error" in result) return result;
     const { response } = result;
     if (!("responses" in response) && !("prevKvs" in response)) return result;

@@ -9,7 +9,7 @@
  * The process ends in an orderly way (after SIGTERM, or like the daemon after a fatal error), or it
  * is killed.
  */
-import { createLogger, errorText, type Logger } from "@sagong/base";
+import { createLogger, errorText, type Logger, seededRandom } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import {
   type ClusterIdentity,
@@ -30,6 +30,7 @@ import { ProcessGate } from "../world/process-gate.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import type { MemberClock } from "./member-clock.js";
 import { nodeOf } from "./member-config.js";
+import { createSimulatedJobThread } from "./simulated-job-thread.js";
 
 export interface MemberProcessOptions {
   readonly name: string;
@@ -139,6 +140,7 @@ export class MemberProcess {
       segmentBytes,
       heldBytesMax,
       storeLimits,
+      jobThread: createSimulatedJobThread(clock, seededRandom(randomSeed)),
       ...(idleFollowers ? { idleFollowers, isIdle: () => true } : {}),
       ...(aroundLog ? { aroundLog } : {}),
     });

@@ -69,6 +69,11 @@ export class Branch {
     return low - 1;
   }
 
+  /** Returns a number of leading bytes in which all keys are equal for which `indexFor` returns `index`. */
+  sharedBytesAt(index: number): number {
+    return index > 0 && index < this.children.length - 1 ? this.#shared : 0;
+  }
+
   #computeHeads(): readonly number[] {
     const keys = this.children.map(({ key }) => key);
     const [, second = ""] = keys;

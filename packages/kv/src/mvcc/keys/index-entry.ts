@@ -2,8 +2,11 @@
 import { compareRevisions, type Revision } from "../revision.js";
 
 /** One change of a key. It holds everything about the version except its value. */
-export interface IndexEntry extends Revision {
+export interface IndexEntry extends EntryFields {
   readonly key: string;
+}
+
+export interface EntryFields extends Revision {
   /** The revision that created the key. 0 for a deletion. */
   readonly created: number;
   /** 0 for a deletion. */
@@ -43,7 +46,7 @@ export interface EntrySource {
 }
 
 /** Returns 1 if the entry creates its key, -1 if it deletes the key, and otherwise 0. */
-export function keyCountChange({ version, existedBefore }: IndexEntry): number {
+export function keyCountChange({ version, existedBefore }: EntryFields): number {
   return (version === 0 ? 0 : 1) - (existedBefore ? 1 : 0);
 }
 

@@ -1,26 +1,32 @@
 /** Hashes keys for the filters of the index. The filters are stored, so the hash must never change. */
+import { KeyBytes } from "./key-bytes.js";
 
 const PRIME = 0x01000193; // The prime of FNV.
+const SCRATCH = new KeyBytes();
+
+export function hashOfText(key: string): number {
+  SCRATCH.setText(key);
+  return hashOfKey(SCRATCH);
+}
 
 /**
  * The result is a small integer,
  * so it needs no object of its own. Four independent chains are faster than one, because each
  * multiplication must wait for the previous one in its chain.
  */
-export function hashOfText(key: string): number {
-  const { length } = key;
+export function hashOfKey({ bytes, length }: KeyBytes): number {
   let a = length;
   let b = 1;
   let c = 2;
   let d = 3;
-  let i = 0;
+  let i = 0; // All indexes are in range.
   for (const end = length - 3; i < end; i += 4) {
-    a = Math.imul(a ^ key.charCodeAt(i), PRIME);
-    b = Math.imul(b ^ key.charCodeAt(i + 1), PRIME);
-    c = Math.imul(c ^ key.charCodeAt(i + 2), PRIME);
-    d = Math.imul(d ^ key.charCodeAt(i + 3), PRIME);
+    a = Math.imul(a ^ (bytes[i] as number), PRIME);
+    b = Math.imul(b ^ (bytes[i + 1] as number), PRIME);
+    c = Math.imul(c ^ (bytes[i + 2] as number), PRIME);
+    d = Math.imul(d ^ (bytes[i + 3] as number), PRIME);
   }
-  for (; i < length; i++) a = Math.imul(a ^ key.charCodeAt(i), PRIME);
+  for (; i < length; i++) a = Math.imul(a ^ (bytes[i] as number), PRIME);
   return combineHashes(a, b, c, d);
 }
 

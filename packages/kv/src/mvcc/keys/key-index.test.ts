@@ -56,8 +56,13 @@ class IndexAndModel {
     return keys.toSorted().flatMap((key) => this.existing(key, upTo) ?? []);
   }
 
+  merge(bytesMax: number): void {
+    this.index.runSet.mergeStep(bytesMax);
+    this.index.runSet.finishMerge();
+  }
+
   finishMerges(): void {
-    while (this.index.runSet.isMerging) this.index.runSet.mergeStep(1_000);
+    while (this.index.runSet.isMerging) this.merge(Infinity);
     this.files.applyRemovals();
   }
 
@@ -90,7 +95,7 @@ function randomStep(both: IndexAndModel, keys: readonly string[], random: Random
       randomBelow(random, 4) === 0 ? undefined : pick(random, LEASES);
     both.write(Array.from({ length }, () => [pick(random, keys), lease()] as const));
   } else if (choice < 84) index.checkpoint();
-  else if (choice < 97) index.runSet.mergeStep(randomBelow(random, 80));
+  else if (choice < 97) both.merge(randomBelow(random, 1_000));
   else if (choice < 99) {
     both.cleaned += randomBelow(random, both.revision - both.cleaned + 1);
     index.runSet.markCleaned(both.cleaned, randomBelow(random, 60));

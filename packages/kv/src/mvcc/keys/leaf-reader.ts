@@ -5,7 +5,8 @@
 import { toBinaryString } from "../binary-string.js";
 import type { Revision } from "../revision.js";
 import { readU32 } from "../version-block.js";
-import type { IndexEntry, KeyTotals } from "./index-entry.js";
+import type { EntryFields, IndexEntry, KeyTotals } from "./index-entry.js";
+import { KeyBytes } from "./key-bytes.js";
 import { EXISTED_BEFORE, HAS_LEASE, HAS_SUB, IS_CREATION, IS_DELETION } from "./leaf-format.js";
 
 export class LeafReader {
@@ -24,9 +25,10 @@ export class LeafReader {
   #entryEnd = 0;
   /** The number of leading bytes in which the last compared entry equals the searched key. */
   #matched = 0;
+  #prefixBytes = 0;
   /** The previous key, as text and as bytes. The bytes are missing right after a search. */
   #key = "";
-  #keyBytes = new Uint8Array(128);
+  readonly keyBytes: KeyBytes = new KeyBytes();
   #hasKeyBytes = false;
 
   /** Begins at the first entry of a leaf. */
@@ -37,8 +39,12 @@ export class LeafReader {
     this.#next = 0;
   }
 
-  /** Like `EntryCursor.seekAfter`, within the leaf. `readNext` then returns the following entry. */
-  seekAfter(key: string, upTo: Revision): IndexEntry | undefined {
+  /**
+   * Like `EntryCursor.seekAfter`, within the leaf. `readNext` then returns the following entry. All keys
+   * of the leaf must begin with the first `prefixBytes` of `key`.
+   */
+  seekAfter(key: string, upTo: Revision, prefixBytes = 0): IndexEntry | undefined {
+    this.#prefixBytes = prefixBytes;
     let at = this.#findAnchor(key, upTo);
     let found = -1;
     this.#matched = 0;
@@ -60,12 +66,30 @@ export class LeafReader {
 
   /** Returns undefined at the end of the leaf. */
   readNext(): IndexEntry | undefined {
-    if (this.#next >= this.#end) return undefined;
+    if (this.isAtEnd) return undefined;
     this.#readHead(this.#next);
     this.#next = this.#entryEnd;
     const isSameKey = this.#rest === this.#fields && this.#shared === this.#key.length;
     if (!isSameKey) this.#readKey();
     return this.#readFields(this.#key, this.#fields);
+  }
+
+  get isAtEnd(): boolean {
+    return this.#next >= this.#end;
+  }
+
+  /**
+   * Moves to the next entry in a scan of whole leaves, and makes no text of its key. Returns the number
+   * of bytes that the key has in common with the previous key.
+   */
+  scanNext(): number {
+    this.#readHead(this.#next);
+    this.#next = this.#entryEnd;
+    return this.keyBytes.setRest(this.#shared, this.#bytes, this.#rest, this.#fields);
+  }
+
+  readScannedFields(): EntryFields {
+    return this.#readFields("", this.#fields);
   }
 
   /** Adds the effect of all entries before the position, multiplied by `sign`. */
@@ -108,7 +132,7 @@ export class LeafReader {
     const base = this.#rest - this.#shared;
     const length = this.#fields - base;
     const end = Math.min(length, key.length);
-    let i = this.#shared;
+    let i = Math.max(this.#shared, this.#prefixBytes);
     while (i < end && bytes[base + i] === key.charCodeAt(i)) i++;
     this.#matched = i;
     return i < end ? (bytes[base + i] as number) - key.charCodeAt(i) : length - key.length;
@@ -122,18 +146,11 @@ export class LeafReader {
   }
 
   #readKey(): void {
-    const length = this.#shared + this.#fields - this.#rest;
-    if (length > this.#keyBytes.length) {
-      this.#keyBytes = new Uint8Array(2 * length);
-      this.#hasKeyBytes = false;
-    }
-    const bytes = this.#bytes;
-    const into = this.#keyBytes;
-    if (!this.#hasKeyBytes)
-      for (let i = 0; i < this.#shared; i++) into[i] = this.#key.charCodeAt(i);
-    for (let i = this.#shared, at = this.#rest; i < length; i++) into[i] = bytes[at++] as number;
+    const { keyBytes } = this;
+    if (!this.#hasKeyBytes) keyBytes.setText(this.#key);
+    keyBytes.setRest(this.#shared, this.#bytes, this.#rest, this.#fields);
     this.#hasKeyBytes = true;
-    this.#key = toBinaryString(into, 0, length);
+    this.#key = toBinaryString(keyBytes.bytes, 0, keyBytes.length);
   }
 
   #readFields(key: string, start: number): IndexEntry {

@@ -1,7 +1,8 @@
 /** Collects sorted entries in a leaf (leaf-format.ts). */
 import { setU32 } from "../version-block.js";
 import { writeVarint } from "../version-bytes.js";
-import type { IndexEntry } from "./index-entry.js";
+import type { EntryFields } from "./index-entry.js";
+import type { KeyBytes } from "./key-bytes.js";
 import {
   ENTRIES_PER_ANCHOR,
   ENTRY_OVERHEAD_BYTES,
@@ -20,8 +21,7 @@ export class LeafWriter {
   length = 0;
 
   /** `common` is the number of leading bytes that the key has in common with the previous key. */
-  add(entry: IndexEntry, common: number): void {
-    const { key } = entry;
+  add(key: KeyBytes, common: number, entry: EntryFields): void {
     this.#reserve(key.length + ENTRY_OVERHEAD_BYTES);
     const bytes = this.#bytes;
     const isAnchor = this.#count++ % ENTRIES_PER_ANCHOR === 0;
@@ -29,7 +29,7 @@ export class LeafWriter {
     const shared = isAnchor ? 0 : common;
     let at = writeVarint(key.length - shared, bytes, writeVarint(shared, bytes, this.length));
     const fieldsLengthAt = at++;
-    for (let i = shared; i < key.length; i++) bytes[at++] = key.charCodeAt(i);
+    for (let i = shared; i < key.length; i++) bytes[at++] = key.bytes[i] as number; // In range.
     this.length = writeFields(entry, bytes, at);
     bytes[fieldsLengthAt] = this.length - at;
   }
@@ -55,7 +55,7 @@ export class LeafWriter {
 }
 
 /** Returns the offset after the fields. */
-function writeFields(entry: IndexEntry, bytes: Uint8Array, start: number): number {
+function writeFields(entry: EntryFields, bytes: Uint8Array, start: number): number {
   const { main, sub, created, version, lease } = entry;
   let flags = entry.existedBefore ? EXISTED_BEFORE : 0;
   let at = writeVarint(main, bytes, start + 1);

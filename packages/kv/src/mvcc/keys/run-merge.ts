@@ -3,10 +3,26 @@
  * has superseded.
  */
 import type { IndexRun } from "../../gen/store.js";
-import { CursorQueue } from "./cursor-queue.js";
-import type { IndexEntry } from "./index-entry.js";
-import type { RunWriter } from "./run-writer.js";
-import type { Run } from "./run.js";
+import type { StoreLimits } from "../store-limits.js";
+import type { EntryFields } from "./index-entry.js";
+import { LeafReader } from "./leaf-reader.js";
+import { type MergeInput, reorderInputs } from "./merge-queue.js";
+import { type FileSpan, RunScan } from "./run-scan.js";
+import { RunWriter } from "./run-writer.js";
+
+export interface MergeJob {
+  readonly kind: "merge";
+  /** From the oldest. */
+  readonly inputs: readonly IndexRun[];
+  readonly file: number;
+  readonly cleanedRevision: number;
+  readonly limits: StoreLimits;
+}
+
+interface Input extends MergeInput {
+  readonly reader: LeafReader;
+  readonly scan: RunScan;
+}
 
 /** Fewer runs are not worth a merge. */
 const MERGED_RUNS_MIN = 4;
@@ -25,62 +41,84 @@ export function countRunsToMerge(sizes: readonly number[]): number {
   return count;
 }
 
-export class RunMerge {
-  readonly inputs: readonly Run[];
+/** The steps of a job (job.ts). Returns undefined if no entry is left. */
+export function* mergeRuns(
+  job: MergeJob,
+): Generator<number | Uint8Array | FileSpan, IndexRun | undefined, Uint8Array> {
+  const writer = new RunWriter(job.file, job.limits);
+  const merge = new RunMerge(writer, job.cleanedRevision);
+  const queue: Input[] = [];
+  for (const [position, run] of job.inputs.entries()) {
+    const scan = new RunScan(run, job.limits);
+    queue.unshift({ scan, reader: new LeafReader(), position, common: 0 });
+    openLeaf(queue, yield* scan.nextLeaf());
+  }
+  while (queue.length > 0) {
+    const leaf = yield* merge.addUntilLeafEnds(queue).scan.nextLeaf();
+    openLeaf(queue, leaf);
+    yield* writer.chunks.splice(0);
+    yield leaf?.length ?? 0;
+  }
+  merge.release();
+  const run = writer.finish();
+  yield* writer.chunks;
+  return run;
+}
+
+/** Gives the first input its next leaf, or removes the input at its end. */
+function openLeaf(queue: Input[], leaf: Uint8Array | undefined): void {
+  if (!leaf) return void queue.shift();
+  const input = queue[0] as Input; // The caller has just used it.
+  input.reader.open(leaf);
+  input.common = input.reader.scanNext();
+  reorderInputs(queue);
+}
+
+class RunMerge {
   readonly #writer: RunWriter;
   readonly #cleanedRevision: number;
-  #queue: CursorQueue | undefined;
   /** An entry from before the cleaned revision. The next entry decides whether it is kept. */
-  #held: IndexEntry | undefined;
-  /** Number of entries that were left out. */
-  dropped = 0;
+  #held: EntryFields | undefined;
 
-  constructor(inputs: readonly Run[], writer: RunWriter, cleanedRevision: number) {
-    this.inputs = inputs;
+  constructor(writer: RunWriter, cleanedRevision: number) {
     this.#writer = writer;
     this.#cleanedRevision = cleanedRevision;
   }
 
-  /** Returns true if all entries have been merged. */
-  step(entriesMax: number): boolean {
-    const queue = (this.#queue ??= new CursorQueue(this.inputs.map((run) => run.openScan())));
-    for (let i = 0; i < entriesMax; i++) {
-      const cursor = queue.first;
-      if (!cursor?.entry) return true;
-      this.#add(cursor.entry);
-      cursor.next();
-      queue.reorder();
+  /** Returns the input whose leaf has ended. It is still the first in the queue. */
+  addUntilLeafEnds(queue: Input[]): Input {
+    for (;;) {
+      const input = queue[0] as Input; // The queue is not empty.
+      this.#add(input);
+      if (input.reader.isAtEnd) return input;
+      input.common = input.reader.scanNext();
+      reorderInputs(queue);
     }
-    return false;
-  }
-
-  /** Returns undefined if no entry is left. */
-  finish(): IndexRun | undefined {
-    this.#release();
-    return this.#writer.finish();
   }
 
   /** A compaction keeps all changes from its revision on, and the put that is current there. */
-  #add(next: IndexEntry): void {
+  #add({ reader, common }: Input): void {
     const held = this.#held;
+    const next = reader.readScannedFields();
+    const isSameKey = common === reader.keyBytes.length;
     let entry = next;
-    if (held?.key === next.key && next.main <= this.#cleanedRevision) {
-      this.dropped++;
+    if (held && isSameKey && next.main <= this.#cleanedRevision) {
       this.#held = undefined;
       // The entry takes the place of the dropped one, so that the count of keys stays right.
       const { existedBefore } = held;
       if (existedBefore !== next.existedBefore) entry = { ...next, existedBefore };
-    } else this.#release();
+    } else this.release();
+    this.#writer.setKey(reader.keyBytes, common);
     if (entry.main < this.#cleanedRevision) this.#held = entry;
     else this.#writer.add(entry);
   }
 
-  #release(): void {
+  release(): void {
     const held = this.#held;
     if (!held) return;
     this.#held = undefined;
     // A deletion must stay as long as it hides a put in an older run.
-    if (held.version === 0 && !held.existedBefore) this.dropped++;
-    else this.#writer.add(held);
+    if (held.version === 0 && !held.existedBefore) return;
+    this.#writer.add(held);
   }
 }

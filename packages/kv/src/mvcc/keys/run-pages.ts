@@ -61,21 +61,22 @@ export class RunPages {
     return leaf;
   }
 
-  /** Like `leaf`, for a scan that must not displace other pages. */
-  leafOnce(file: number, pointer: PagePointer): Uint8Array {
-    return pointer.leaf ?? this.read(file, pointer);
-  }
-
   /** Reads a page from its file. Throws `DamagedDatabaseError`. */
   read(file: number, pointer: PagePointer): Uint8Array {
-    const bytes = this.#files.read(file, pointer);
-    if (bytes.length === pointer.length && crc32c(bytes) === pointer.checksum) return bytes;
-    throw new DamagedDatabaseError(
-      `the page at offset ${pointer.offset} of index file ${file} is damaged`,
-    );
+    return checkPage(file, pointer, this.#files.read(file, pointer));
   }
 
   forget(file: number): void {
     this.#cache.deleteWhere((page) => page.file === file);
   }
+}
+
+/** Returns the bytes. Throws `DamagedDatabaseError` if they are not those of the pointer. */
+export function checkPage(
+  file: number,
+  { offset, length, checksum }: Pick<PagePointer, "offset" | "length" | "checksum">,
+  bytes: Uint8Array,
+): Uint8Array {
+  if (bytes.length === length && crc32c(bytes) === checksum) return bytes;
+  throw new DamagedDatabaseError(`the page at offset ${offset} of index file ${file} is damaged`);
 }

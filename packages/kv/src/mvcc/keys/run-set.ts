@@ -1,27 +1,43 @@
 /**
  * The runs of the index, and the merges that keep their number small. Several merges can be under
  * way, and the newest goes first. So a long merge of old runs does not let new runs pile up.
+ *
+ *     planned ──mergeStep──▶ written ──finishMerge──▶ in the list of runs
  */
-import type { IndexRecord } from "../../gen/store.js";
+import type { IndexRecord, IndexRun } from "../../gen/store.js";
 import type { IndexFiles } from "../backend.js";
 import { DamagedDatabaseError } from "../damaged-database-error.js";
 import { BEFORE_ALL } from "../revision.js";
+import { type Offload, RunningJob } from "../running-job.js";
 import type { StoreLimits } from "../store-limits.js";
 import type { EntrySource } from "./index-entry.js";
-import { countRunsToMerge, RunMerge } from "./run-merge.js";
+import { KeyBytes } from "./key-bytes.js";
+import { countRunsToMerge } from "./run-merge.js";
 import { RunPages } from "./run-pages.js";
 import { RunWriter } from "./run-writer.js";
 import { Run } from "./run.js";
 
 type StoredRuns = Pick<IndexRecord, "runs" | "cleanedRevision" | "deadEntries">;
 
+interface Merge {
+  readonly inputs: readonly Run[];
+  readonly job: RunningJob;
+  /** The part of `#deadEntries` that a merge of all runs settles. */
+  readonly obsolete: number | undefined;
+}
+
+/** Up to this many checkpoints' entries are merged on this thread, so a small store needs no other. */
+const LOCAL_CHECKPOINTS_MAX = 2;
+/** Merges lag if there are more runs. Each run slows lookups down. */
+const RUNS_MAX = 32;
+
 export class RunSet {
   readonly #files: IndexFiles;
   readonly #limits: StoreLimits;
   readonly #pages: RunPages;
   #runs: readonly Run[] = [];
-  /** From the oldest. `obsolete` is the part of `#deadEntries` that a merge of all runs settles. */
-  readonly #merges: { readonly merge: RunMerge; readonly obsolete: number | undefined }[] = [];
+  /** From the oldest. */
+  readonly #merges: Merge[] = [];
   readonly #numbers: { next: number };
   #cleanedRevision = 0;
   #deadEntries = 0;
@@ -71,11 +87,18 @@ export class RunSet {
 
   /** Writes the entries into a new run. They must be later than those of all other runs. */
   add(source: EntrySource): void {
-    const writer = this.#createWriter();
+    const file = this.#numbers.next++;
+    const writer = new RunWriter(file, this.#limits);
+    const key = new KeyBytes();
     const cursor = source.openCursor();
-    for (cursor.seekAfter("", BEFORE_ALL); cursor.entry; cursor.next()) writer.add(cursor.entry);
+    for (cursor.seekAfter("", BEFORE_ALL); cursor.entry; cursor.next()) {
+      key.setText(cursor.entry.key);
+      writer.setKey(key, 0);
+      writer.add(cursor.entry);
+    }
     const record = writer.finish();
-    if (record) this.#runs = [...this.#runs, new Run(record, this.#pages)];
+    for (const chunk of writer.chunks) this.#files.append(file, chunk);
+    if (record) this.#runs = [...this.#runs, this.#seal(record)];
     this.changes++;
     this.#planMerge();
   }
@@ -90,40 +113,50 @@ export class RunSet {
 
   /** Merges all runs if a quarter of their entries may be dead. A crash can lose the exact number. */
   mergeToFreeSpace(liveKeys: number): void {
-    const entries = this.#entries;
+    const entries = countEntries(this.#runs);
     if (4 * (entries - liveKeys) >= entries) this.markCleaned(this.#cleanedRevision, entries);
-  }
-
-  get #entries(): number {
-    return this.#runs.reduce((sum, { record }) => sum + record.entries, 0);
   }
 
   get isMerging(): boolean {
     return this.#merges.length > 0;
   }
 
-  mergeStep(entriesMax: number): void {
-    const newest = this.#merges.at(-1);
-    if (!newest?.merge.step(entriesMax)) return;
+  get isLagging(): boolean {
+    return this.#runs.length > RUNS_MAX;
+  }
+
+  /** Continues the newest merge. The list of runs stays the same. Returns false if there is nothing to do for now. */
+  mergeStep(bytesMax: number, offload?: Offload): boolean {
+    const merge = this.#merges.at(-1);
+    if (!merge) return false;
+    const localEntriesMax = LOCAL_CHECKPOINTS_MAX * this.#limits.recentChangesMax;
+    const isLarge = countEntries(merge.inputs) > localEntriesMax;
+    return merge.job.step(bytesMax, isLarge ? offload : undefined) !== "waiting";
+  }
+
+  /** Replaces the inputs of the newest merge by its run, if that is written. */
+  finishMerge(): void {
+    const merge = this.#merges.at(-1);
+    if (!merge?.job.isDone) return;
     this.#merges.pop();
-    const { merge, obsolete } = newest;
-    const record = merge.finish();
-    const from = this.#runs.findIndex((run) => merge.inputs.includes(run));
-    const merged = record ? [new Run(record, this.#pages)] : [];
-    this.#runs = this.#runs.toSpliced(from, merge.inputs.length, ...merged);
-    for (const { file } of merge.inputs) {
+    const { inputs, job, obsolete } = merge;
+    const from = this.#runs.findIndex((run) => inputs.includes(run));
+    const merged = job.result ? [this.#seal(job.result)] : [];
+    this.#runs = this.#runs.toSpliced(from, inputs.length, ...merged);
+    for (const { file } of inputs) {
       this.#files.remove(file);
       this.#pages.forget(file);
     }
-    this.#deadEntries = Math.max(0, this.#deadEntries - (obsolete ?? merge.dropped));
+    const dropped = countEntries(inputs) - countEntries(merged);
+    this.#deadEntries = Math.max(0, this.#deadEntries - (obsolete ?? dropped));
     this.changes++;
     this.#planMerge();
   }
 
   #planMerge(): void {
-    const entries = this.#entries;
+    const entries = countEntries(this.#runs);
     const isMostlyDead = !this.isMerging && entries > 0 && 2 * this.#deadEntries >= entries;
-    const lastBusy = this.#merges.at(-1)?.merge.inputs.at(-1);
+    const lastBusy = this.#merges.at(-1)?.inputs.at(-1);
     const free = this.#runs.slice(lastBusy ? this.#runs.indexOf(lastBusy) + 1 : 0);
     // Small runs count as full ones, so that they are merged soon.
     const sizes = this.#newestThatFit(free).map(({ record }) =>
@@ -132,8 +165,18 @@ export class RunSet {
     // A merge of dead entries frees space. Without room, its result stays in memory until it has.
     const count = isMostlyDead ? free.length : countRunsToMerge(sizes);
     if (count === 0) return;
-    const merge = new RunMerge(free.slice(-count), this.#createWriter(), this.#cleanedRevision);
-    this.#merges.push({ merge, obsolete: isMostlyDead ? this.#deadEntries : undefined });
+    const inputs = free.slice(-count);
+    const job = new RunningJob(
+      {
+        kind: "merge",
+        inputs: inputs.map(({ record }) => record),
+        file: this.#numbers.next++,
+        cleanedRevision: this.#cleanedRevision,
+        limits: this.#limits,
+      },
+      this.#files,
+    );
+    this.#merges.push({ inputs, job, obsolete: isMostlyDead ? this.#deadEntries : undefined });
   }
 
   #newestThatFit(runs: readonly Run[]): readonly Run[] {
@@ -141,7 +184,12 @@ export class RunSet {
     return runs.slice(runs.findLastIndex(({ sizeBytes }) => (leftBytes -= sizeBytes) < 0) + 1);
   }
 
-  #createWriter(): RunWriter {
-    return new RunWriter(this.#files, this.#numbers.next++, this.#limits);
+  #seal(record: IndexRun): Run {
+    this.#files.seal(record.file);
+    return new Run(record, this.#pages);
   }
+}
+
+function countEntries(runs: readonly Run[]): number {
+  return runs.reduce((sum, { record }) => sum + record.entries, 0);
 }

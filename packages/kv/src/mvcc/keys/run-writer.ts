@@ -8,12 +8,11 @@
  */
 import { crc32c, EMPTY_BYTES } from "@sagong/base";
 import { IndexBranch, IndexChildren, IndexPagePointer, type IndexRun } from "../../gen/store.js";
-import type { IndexFiles } from "../backend.js";
-import { commonLength, fromBinaryString } from "../binary-string.js";
 import type { StoreLimits } from "../store-limits.js";
-import { type IndexEntry, keyCountChange } from "./index-entry.js";
+import { type EntryFields, keyCountChange } from "./index-entry.js";
+import { KeyBytes } from "./key-bytes.js";
 import { buildFilter } from "./key-filter.js";
-import { hashOfText } from "./key-hash.js";
+import { hashOfKey } from "./key-hash.js";
 import { LeafWriter } from "./leaf-writer.js";
 
 /** The part of a pointer that does not depend on the page's place in the file. */
@@ -26,7 +25,8 @@ const CHUNK_BYTES_MAX = 256 * 1024;
 const BRANCH_KEY_BYTES_MAX = 64 * 1024;
 
 export class RunWriter {
-  readonly #files: IndexFiles;
+  /** The finished parts of the file. The caller takes them, and appends them. */
+  readonly chunks: Uint8Array[] = [];
   readonly #file: number;
   readonly #limits: StoreLimits;
   readonly #leaf = new LeafWriter();
@@ -38,7 +38,9 @@ export class RunWriter {
   readonly #branches: IndexPagePointer[][] = [[]];
   /** The hashes of the keys below the lowest unfinished branch. */
   #hashes: number[] = [];
-  #lastKey = "";
+  readonly #key = new KeyBytes();
+  /** Bytes that `#key` has in common with the key of the last entry. */
+  #common = 0;
   #chunk = new Uint8Array(0);
   #chunkLength = 0;
   #offset = 0;
@@ -46,25 +48,30 @@ export class RunWriter {
   #firstRevision = Infinity;
   #lastRevision = 0;
 
-  constructor(files: IndexFiles, file: number, limits: StoreLimits) {
-    this.#files = files;
+  constructor(file: number, limits: StoreLimits) {
     this.#file = file;
     this.#limits = limits;
   }
 
-  add(entry: IndexEntry): void {
-    const { key, main } = entry;
-    const isNewKey = this.#entries++ === 0 || key !== this.#lastKey;
-    const common = isNewKey ? commonLength(key, this.#lastKey) : key.length;
+  /** Sets the key of the next entries. Its first `shared` bytes are known to equal those of the key before. */
+  setKey({ bytes, length }: KeyBytes, shared: number): void {
+    this.#common = Math.min(this.#common, this.#key.setRest(shared, bytes, shared, length));
+  }
+
+  add(entry: EntryFields): void {
+    const { main } = entry;
+    const key = this.#key;
+    const common = this.#common;
+    const isNewKey = this.#entries++ === 0 || common < key.length;
     if (this.#leaf.length === 0) {
       // The shortest text that separates the key from the previous one is enough.
       this.#leafStart = isNewKey
-        ? { key: fromBinaryString(key.slice(0, common + 1)), main: 0, sub: 0 }
-        : { key: fromBinaryString(key), main, sub: entry.sub };
+        ? { key: key.bytes.slice(0, Math.min(common + 1, key.length)), main: 0, sub: 0 }
+        : { key: key.bytes.slice(0, key.length), main, sub: entry.sub };
     }
-    if (isNewKey || this.#hashes.length === 0) this.#hashes.push(hashOfText(key));
-    this.#lastKey = key;
-    this.#leaf.add(entry, common);
+    if (isNewKey || this.#hashes.length === 0) this.#hashes.push(hashOfKey(key));
+    this.#common = key.length;
+    this.#leaf.add(key, common, entry);
     const change = keyCountChange(entry);
     this.#leafKeys += change;
     this.#leafKeyBytes += change * key.length;
@@ -74,7 +81,7 @@ export class RunWriter {
     if (this.#leaf.length >= this.#limits.leafBytes) this.#finishLeaf();
   }
 
-  /** Seals the file. Returns undefined if there was no entry. No file exists then. */
+  /** Returns undefined if there was no entry. There is no chunk then. */
   finish(): IndexRun | undefined {
     if (this.#entries === 0) return undefined;
     if (this.#leaf.length > 0) this.#finishLeaf();
@@ -85,7 +92,6 @@ export class RunWriter {
       else if (children.length > 0) this.#finishBranch(level);
     }
     this.#flushChunk();
-    this.#files.seal(this.#file);
     const revisions = { firstRevision: this.#firstRevision, lastRevision: this.#lastRevision };
     return { file: this.#file, entries: this.#entries, ...revisions, root };
   }
@@ -144,7 +150,7 @@ export class RunWriter {
 
   #flushChunk(): void {
     if (this.#chunkLength === 0) return;
-    this.#files.append(this.#file, this.#chunk.subarray(0, this.#chunkLength));
+    this.chunks.push(this.#chunk.subarray(0, this.#chunkLength));
     this.#chunkLength = 0;
   }
 }

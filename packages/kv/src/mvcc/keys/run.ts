@@ -44,19 +44,13 @@ export class Run implements EntrySource {
       branch = this.pages.branch(this.file, branch.childAt(branch.indexFor(key, upTo)));
     }
     if (!mayContain(branch.filter, hash)) return undefined;
-    SHARED_READER.open(this.pages.leaf(this.file, branch.childAt(branch.indexFor(key, upTo))));
-    return SHARED_READER.seekAfter(key, upTo);
+    const index = branch.indexFor(key, upTo);
+    SHARED_READER.open(this.pages.leaf(this.file, branch.childAt(index)));
+    return SHARED_READER.seekAfter(key, upTo, branch.sharedBytesAt(index));
   }
 
   openCursor(): EntryCursor {
-    return new RunCursor(this, (pointer) => this.pages.leaf(this.file, pointer));
-  }
-
-  /** Opens a cursor that will read all entries once. */
-  openScan(): EntryCursor {
-    const cursor = new RunCursor(this, (pointer) => this.pages.leafOnce(this.file, pointer));
-    cursor.seekAfter("", BEFORE_ALL);
-    return cursor;
+    return new RunCursor(this);
   }
 
   addTotals(totals: KeyTotals, start: string, end: string | undefined): void {
@@ -83,34 +77,17 @@ export class Run implements EntrySource {
       branch = this.pages.branch(this.file, branch.childAt(index));
     }
   }
-
-  /** Reads each page from the file, and yields its size. Throws `DamagedDatabaseError`. */
-  *verify(): Generator<number, void> {
-    yield this.pages.read(this.file, this.#rootPointer).length;
-    for (const pointer of this.#pagesBelow(this.root)) {
-      yield this.pages.read(this.file, pointer).length;
-    }
-  }
-
-  *#pagesBelow(branch: Branch): Generator<PagePointer> {
-    for (const pointer of branch.children) {
-      yield pointer;
-      if (branch.height > 1) yield* this.#pagesBelow(this.pages.branch(this.file, pointer));
-    }
-  }
 }
 
 class RunCursor implements EntryCursor {
   readonly #run: Run;
-  readonly #readLeaf: (pointer: PagePointer) => Uint8Array;
   readonly #reader = new LeafReader();
   /** The branches above the current leaf, from the root. */
   #path: { readonly branch: Branch; index: number }[] = [];
   entry: IndexEntry | undefined;
 
-  constructor(run: Run, readLeaf: (pointer: PagePointer) => Uint8Array) {
+  constructor(run: Run) {
     this.#run = run;
-    this.#readLeaf = readLeaf;
   }
 
   seekAfter(key: string, upTo: Revision): IndexEntry | undefined {
@@ -136,11 +113,12 @@ class RunCursor implements EntryCursor {
   }
 
   #descend(from: Branch, choose: (branch: Branch) => number): void {
+    const { pages, file } = this.#run;
     for (let branch = from; ;) {
       const index = choose(branch);
       this.#path.push({ branch, index });
-      if (branch.height === 1) return this.#reader.open(this.#readLeaf(branch.childAt(index)));
-      branch = this.#run.pages.branch(this.#run.file, branch.childAt(index));
+      if (branch.height === 1) return this.#reader.open(pages.leaf(file, branch.childAt(index)));
+      branch = pages.branch(file, branch.childAt(index));
     }
   }
 }

@@ -1,0 +1,22 @@
+import type { Revisions } from "./dead-list.js";
+import type { Revision } from "./revision.js";
+import { VersionBlock } from "./version-block.js";
+
+export interface BlockToCheck {
+  readonly first: Revision;
+  readonly bytes: Uint8Array;
+  readonly dead: Revisions;
+}
+
+/** Verifies each version that is not dead, and yields each block's size. Throws `DamagedDatabaseError`. */
+export function* checkBlocks(blocks: readonly BlockToCheck[]): Generator<number, undefined> {
+  for (const { first, bytes, dead } of blocks) {
+    const block = VersionBlock.read(bytes, first);
+    for (let i = 0, next = 0; i < block.count; i++) {
+      if (dead[next] === block.mainAt(i) && dead[next + 1] === block.subAt(i)) next += 2;
+      else block.check(i);
+    }
+    yield bytes.length;
+  }
+  return undefined;
+}

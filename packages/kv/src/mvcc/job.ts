@@ -1,0 +1,39 @@
+/**
+ * Long work on immutable data, which any thread can do (docs/decisions/0035). A job is plain data. Its
+ * steps touch no file: they ask their caller for input, and hand over their output.
+ *
+ * J1 the same job always yields the same steps. So it can begin again on another thread.
+ */
+import { unreachable } from "@sagong/base";
+import type { IndexRun } from "../gen/store.js";
+import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
+import { type MergeJob, mergeRuns } from "./keys/run-merge.js";
+import { checkRun, type FileSpan } from "./keys/run-scan.js";
+import type { StoreLimits } from "./store-limits.js";
+
+export type Job =
+  | MergeJob
+  | { readonly kind: "check run"; readonly run: IndexRun; readonly limits: StoreLimits }
+  | { readonly kind: "check blocks"; readonly blocks: readonly BlockToCheck[] };
+
+/** A merge returns its run, unless no entry is left. A check returns nothing. */
+export type JobResult = IndexRun | undefined;
+
+/**
+ * Yields the number of bytes that were processed, a chunk of the output, or a span to read. The caller
+ * passes the span's bytes to the next step. Throws `DamagedDatabaseError`.
+ */
+export type JobSteps = Generator<number | Uint8Array | FileSpan, JobResult, Uint8Array>;
+
+export function startJob(job: Job): JobSteps {
+  switch (job.kind) {
+    case "merge":
+      return mergeRuns(job);
+    case "check run":
+      return checkRun(job.run, job.limits);
+    case "check blocks":
+      return checkBlocks(job.blocks);
+    default:
+      return unreachable(job, "job");
+  }
+}
