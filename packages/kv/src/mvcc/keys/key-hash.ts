@@ -3,10 +3,16 @@ import { KeyBytes } from "./key-bytes.js";
 
 const PRIME = 0x01000193; // The prime of FNV.
 const SCRATCH = new KeyBytes();
+/** A request hashes the same key several times. */
+const LAST = { key: "", hash: -1 };
 
 export function hashOfText(key: string): number {
-  SCRATCH.setText(key);
-  return hashOfKey(SCRATCH);
+  if (key !== LAST.key || LAST.hash < 0) {
+    SCRATCH.setText(key);
+    LAST.hash = hashOfKey(SCRATCH);
+  }
+  LAST.key = key; // Comparing a string with itself is faster than with an equal one.
+  return LAST.hash;
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   keyCountChange,
   type KeyTotals,
 } from "./index-entry.js";
+import { hashOfText } from "./key-hash.js";
 
 /** The entries of one key, from the oldest. It is never empty. */
 type History = IndexEntry[];
@@ -18,7 +19,10 @@ type History = IndexEntry[];
 const INSERTED_KEYS_MAX = 512;
 
 export class RecentKeys implements EntrySource {
-  readonly #histories = new Map<string, History>();
+  /** A map of strings would hash each key a second time, and read other keys in each search. */
+  readonly #byHash = new Map<number, History>();
+  /** The keys whose hash belongs to another key. */
+  readonly #collided = new Map<string, History>();
   #sorted: History[] = [];
   #unsorted: History[] = [];
   readonly #totals: KeyTotals = { keys: 0, keyBytes: 0 };
@@ -32,11 +36,13 @@ export class RecentKeys implements EntrySource {
   /** The entry must be later than all others. */
   add(entry: IndexEntry): void {
     const { key, main } = entry;
-    const known = this.#histories.get(key);
+    const hash = hashOfText(key);
+    const known = this.#historyOf(key, hash);
     if (known) known.push(entry);
     else {
       const history = [entry];
-      this.#histories.set(key, history);
+      if (this.#byHash.has(hash)) this.#collided.set(key, history);
+ else this.#byHash.set(hash, history);
       this.#unsorted.push(history);
     }
     if (this.size++ === 0) this.firstRevision = main;
@@ -48,10 +54,15 @@ export class RecentKeys implements EntrySource {
   }
 
   find(key: string, upTo: Revision): IndexEntry | undefined {
-    const history = this.#histories.get(key);
+    const history = this.#historyOf(key, hashOfText(key));
     if (!history) return undefined;
     const count = countUpTo(history, upTo);
     return count === 0 ? undefined : history[count - 1];
+  }
+
+  #historyOf(key: string, hash: number): History | undefined {
+    const history = this.#byHash.get(hash);
+    return !history || keyOf(history) === key ? history : this.#collided.get(key);
   }
 
   openCursor(): EntryCursor {
@@ -80,8 +91,8 @@ export class RecentKeys implements EntrySource {
     if (this.#unsorted.length === 0) return this.#sorted;
     if (this.#unsorted.length > INSERTED_KEYS_MAX) {
       // Without a comparing function, V8 sorts strings much faster.
-      const keys = [...this.#histories.keys()].toSorted();
-      this.#sorted = keys.map((key) => this.#histories.get(key) as History); // The map's own keys.
+      const keys = this.#sorted.concat(this.#unsorted).map(keyOf).toSorted();
+      this.#sorted = keys.map((key) => this.#historyOf(key, hashOfText(key)) as History); // Our own keys.
     } else {
       for (const history of this.#unsorted) {
         this.#sorted.splice(lowerBound(this.#sorted, keyOf(history)), 0, history);
