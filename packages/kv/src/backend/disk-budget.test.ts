@@ -73,6 +73,25 @@ describe("DiskBudget", () => {
 });
 
 describe("LevelBackend on a full disk", () => {
+  it("reads each span of an index file whose end has found no room", async () => {
+    const { disk, open } = await setUp(8 * RESERVE);
+    const backend = await open();
+    const files = backend.indexFiles;
+    const bytes = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8, 9);
+    for (const at of [0, 3, 6]) {
+      files.append(1, bytes.subarray(at, at + 3));
+      await backend.flush();
+      disk.freeBytes = 0;
+    }
+    files.seal(1);
+    for (let i = 0; i < 100; i++) {
+      const span = { offset: Math.floor(i / 10), length: i % 10 };
+      const expected = bytes.slice(span.offset, span.offset + span.length);
+      expect([files.read(1, span), await files.fetch(1, span)]).toEqual([expected, expected]);
+    }
+    await backend.close();
+  });
+
   it("keeps a run in memory and withholds its record until there is room", async () => {
     const { dir, disk, open } = await setUp(RESERVE);
     const backend = await open();

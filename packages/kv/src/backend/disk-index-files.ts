@@ -128,37 +128,46 @@ export class DiskIndexFiles implements IndexFiles {
   }
 
   /** Returns fewer bytes if the file is too short. Throws `BackendError` if it cannot be read. */
-  read(number: number, { offset, length }: FileSpan): Uint8Array {
-    const file = this.#files.get(number);
-    if (!file)
-      throw new BackendError(`index file ${nameOf(number)} is missing`, { isDamage: true });
-    if (file.handle && offset < file.writtenBytes) {
-      const bytes = new Uint8Array(length);
-      try {
-        const count = file.handle.readSync(bytes, offset);
-        return count === length ? bytes : bytes.subarray(0, count);
-      } catch (error) {
-        throw readError(number, error);
-      }
-    }
-    let at = offset - file.writtenBytes;
-    for (const chunk of file.waiting) {
-      // A copy, because a cached page must not keep its whole chunk in memory.
-      if (at < chunk.length) return new Uint8Array(chunk.subarray(at, at + length));
-      at -= chunk.length;
-    }
-    return new Uint8Array(0);
-  }
-
-  async fetch(number: number, place: FileSpan): Promise<Uint8Array> {
-    const file = this.#files.get(number);
-    if (!file?.handle || place.offset >= file.writtenBytes) return this.read(number, place);
-    const bytes = new Uint8Array(place.length);
+  read(number: number, span: FileSpan): Uint8Array {
+    const { handle, bytes, unread } = this.#beginRead(number, span);
+    if (!handle || unread.length === 0) return bytes;
     try {
-      return bytes.subarray(0, await file.handle.read([bytes], place.offset));
+      const count = handle.readSync(unread, span.offset);
+      return count === unread.length ? bytes : bytes.subarray(0, count);
     } catch (error) {
       throw readError(number, error);
     }
+  }
+
+  async fetch(number: number, span: FileSpan): Promise<Uint8Array> {
+    const { handle, bytes, unread } = this.#beginRead(number, span);
+    if (!handle || unread.length === 0) return bytes;
+    try {
+      const count = await handle.read([unread], span.offset);
+      return count === unread.length ? bytes : bytes.subarray(0, count);
+    } catch (error) {
+      throw readError(number, error);
+    }
+  }
+
+  /** Copies the part of a span that waits in memory. `unread` is the part before it, which is on disk. */
+  #beginRead(
+    number: number,
+    { offset, length }: FileSpan,
+  ): { handle: DatabaseFile | undefined; bytes: Uint8Array; unread: Uint8Array } {
+    const file = this.#files.get(number);
+    if (!file)
+      throw new BackendError(`index file ${nameOf(number)} is missing`, { isDamage: true });
+    const bytes = new Uint8Array(Math.max(0, Math.min(length, file.sizeBytes - offset)));
+    let at = file.writtenBytes - offset;
+    const unread = bytes.subarray(0, Math.max(0, at));
+    for (const chunk of file.waiting) {
+      if (at >= bytes.length) break;
+      if (at > -chunk.length)
+        bytes.set(chunk.subarray(Math.max(0, -at), bytes.length - at), Math.max(0, at));
+      at += chunk.length;
+    }
+    return { handle: file.handle, bytes, unread };
   }
 
   // ── Writing: one call at a time ──────────────────────────────────────────────────────────────

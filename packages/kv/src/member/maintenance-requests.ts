@@ -43,6 +43,8 @@ import {
   StatusResponse,
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
+import type { HashSteps } from "../mvcc/hash-stored-blocks.js";
+import type { JobThread } from "../mvcc/job-host.js";
 import type { HashResult, MvccStore } from "../mvcc/mvcc-store.js";
 import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.js";
 import type { KvStateMachine } from "../state/kv-state-machine.js";
@@ -71,14 +73,13 @@ interface MaintenanceRequestsParts {
   readonly snapshots: SnapshotStreams;
   /** Undefined if every caller may access all keys. */
   readonly guard: GuardedKeyAccess | undefined;
+  readonly jobThread?: JobThread | undefined;
   readonly quotaBytes: number;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly metrics: Pick<WorkMetrics, "onPromotion" | "hashSeconds" | "hashKvSeconds">;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
-
-type HashSteps = Generator<undefined, HashResult>;
 
 export const ALARM_NAMES: ReadonlyMap<number, string> = new Map(
   Object.entries(AlarmType).map(([name, type]) => [type, name]),
@@ -239,7 +240,8 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
 
   /** Called by other members, to compare their data with this member's. */
   async hashState({ revision }: HashKVRequest): Promise<HashKVResponse> {
-    return this.#hashResponse(await this.#runHashSteps(this.#parts.store.hash(revision)));
+    const { store, jobThread } = this.#parts;
+    return this.#hashResponse(await this.#runHashSteps(store.hash(revision, jobThread)));
   }
 
   snapshot(signal: AbortSignal): AsyncIterable<SnapshotResponse> {
@@ -260,7 +262,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return { header: this.#parts.header() };
   }
 
-  #hashKv(revision: number, caller: Caller | undefined): HashSteps {
+  #hashKv(revision: number, caller: Caller | undefined): HashSteps<HashResult> {
     const { store, guard } = this.#parts;
     return store.hashKv(revision, guard?.keysForbiddenTo(caller)?.range);
   }
@@ -271,7 +273,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
 
   /** Runs the steps, and yields to the event loop between them. */
   async #runHashSteps(
-    steps: HashSteps,
+    steps: HashSteps<HashResult>,
     durations: Histogram = this.#parts.metrics.hashKvSeconds,
   ): Promise<HashResult> {
     const { clock } = this.#parts;
@@ -283,6 +285,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
         durations.observe((clock.monotonicMs() - startedMs) / 1_000);
         return step.value;
       }
+      await step.value;
       await new Promise<void>((resolve) => this.#parts.defer(resolve));
     }
   }

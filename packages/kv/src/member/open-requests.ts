@@ -23,7 +23,7 @@ export interface RequestHandlers {
 }
 
 export function openRequests(
-  { config, identity, state, raft, clock, defer, random, metrics }: MemberContext,
+  { config, identity, state, raft, clock, defer, random, metrics, jobThread }: MemberContext,
   parts: {
     readonly header: HeaderFactory;
     readonly consensus: Consensus;
@@ -74,6 +74,7 @@ export function openRequests(
       quota: upkeep.quota,
       isFullAlone: () => upkeep.isFullAlone(),
       quotaBytes: config.quotaBackendBytes,
+      jobThread,
       snapshots: new SnapshotStreams({
         ...state,
         header,

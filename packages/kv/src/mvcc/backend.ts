@@ -47,7 +47,7 @@ export interface IndexFiles {
   append(file: number, bytes: Uint8Array): void;
   /** Ends the file. It reaches the disk before a record that refers to it. */
   seal(file: number): void;
-  /** Reads from a sealed file. The bytes must have been appended in one call. */
+  /** Reads from a sealed file. */
   read(file: number, place: FileSpan): Uint8Array;
   /** Like `read`, on another thread. A later removal of the file does not affect the result. */
   fetch(file: number, place: FileSpan): Promise<Uint8Array>;

@@ -1,8 +1,8 @@
 /** Runs jobs for another thread. The worker and the simulator both use it. */
-import { EMPTY_BYTES } from "@sagong/base";
+import { assert, EMPTY_BYTES } from "@sagong/base";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import { type Job, type JobResult, type JobSteps, startJob } from "./job.js";
-import type { FileSpan } from "./keys/run-scan.js";
+import type { RunSpan } from "./keys/run-scan.js";
 
 /** A thread with a `JobHost`. */
 export interface JobThread {
@@ -16,7 +16,7 @@ export type JobRequest =
   | { readonly id: number; readonly bytes: Uint8Array };
 
 export type JobReply =
-  | { readonly kind: "read"; readonly output: Chunks; readonly id: number; readonly span: FileSpan }
+  | { readonly kind: "read"; readonly output: Chunks; readonly id: number; readonly span: RunSpan }
   | { readonly kind: "done"; readonly output: Chunks; readonly result: JobResult }
   | { readonly kind: "damage"; readonly why: string }
   | { readonly kind: "lost" };
@@ -25,6 +25,15 @@ type Chunks = readonly Uint8Array[];
 
 /** Nobody cancels an obsolete job. Above this number, the job that has waited longest is dropped. */
 const WAITING_JOBS_MAX = 32;
+
+/** Runs a short job that brings its input along. Rejects with `DamagedDatabaseError`. */
+export async function runWithoutFiles(job: Job, thread: JobThread): Promise<JobResult> {
+  let reply = await thread.call({ job });
+  if (reply.kind === "lost") reply = new JobHost(0).answer({ job });
+  if (reply.kind === "damage") throw new DamagedDatabaseError(reply.why);
+  assert(reply.kind === "done", "a job without files ends in one call");
+  return reply.result;
+}
 
 export class JobHost {
   readonly #waiting = new Map<number, JobSteps>();

@@ -8,22 +8,24 @@ import { unreachable } from "@sagong/base";
 import type { IndexRun } from "../gen/store.js";
 import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
 import { type MergeJob, mergeRuns } from "./keys/run-merge.js";
-import { checkRun, type FileSpan } from "./keys/run-scan.js";
+import { checkRun, type RunSpan } from "./keys/run-scan.js";
 import type { StoreLimits } from "./store-limits.js";
+import { hashBlocks, type HashJob } from "./version-hash.js";
 
 export type Job =
   | MergeJob
+  | HashJob
   | { readonly kind: "check run"; readonly run: IndexRun; readonly limits: StoreLimits }
   | { readonly kind: "check blocks"; readonly blocks: readonly BlockToCheck[] };
 
-/** A merge returns its run, unless no entry is left. A check returns nothing. */
-export type JobResult = IndexRun | undefined;
+/** A merge returns its run, unless no entry is left. A hash is a number. A check returns nothing. */
+export type JobResult = IndexRun | number | undefined;
 
 /**
  * Yields the number of bytes that were processed, a chunk of the output, or a span to read. The caller
  * passes the span's bytes to the next step. Throws `DamagedDatabaseError`.
  */
-export type JobSteps = Generator<number | Uint8Array | FileSpan, JobResult, Uint8Array>;
+export type JobSteps = Generator<number | Uint8Array | RunSpan, JobResult, Uint8Array>;
 
 export function startJob(job: Job): JobSteps {
   switch (job.kind) {
@@ -33,6 +35,8 @@ export function startJob(job: Job): JobSteps {
       return checkRun(job.run, job.limits);
     case "check blocks":
       return checkBlocks(job.blocks);
+    case "hash blocks":
+      return hashBlocks(job);
     default:
       return unreachable(job, "job");
   }

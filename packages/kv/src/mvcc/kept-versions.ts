@@ -4,7 +4,7 @@
  */
 import type { KeyIndex } from "./keys/key-index.js";
 import { toBinaryString } from "./binary-string.js";
-import { compareRevisions, endOf, type Revision } from "./revision.js";
+import { BEFORE_ALL, compareRevisions, endOf, type Revision } from "./revision.js";
 import { VersionHead } from "./version-bytes.js";
 import type { VersionLog } from "./version-log.js";
 
@@ -26,7 +26,7 @@ export interface RetainedRange {
 }
 
 /** Maximum size of the versions that one step visits. */
-const STEP_BYTES = 256 * 1024;
+export const STEP_BYTES: number = 256 * 1024;
 
 /**
  * The caller must prevent the clean-up of any compaction later than `compactRevision` during the
@@ -34,11 +34,15 @@ const STEP_BYTES = 256 * 1024;
  */
 export function* visitRetainedVersions(
   store: { readonly log: VersionLog; readonly index: KeyIndex },
-  { revision: last, compactRevision }: RetainedRange,
+  {
+    revision: last,
+    compactRevision,
+    from = BEFORE_ALL,
+  }: RetainedRange & { readonly from?: Revision },
   visit: (version: RetainedVersion) => void,
 ): Generator<undefined, void> {
   let bytes = 0;
-  let next: Revision = { main: 0, sub: 0 };
+  let next = from;
   for (;;) {
     // Read again after each pause, because a clean-up may have merged blocks.
     const source = store.log.blockFrom(next);
@@ -53,7 +57,7 @@ export function* visitRetainedVersions(
       bytes += version.length;
       const head = new VersionHead(version);
       head.read(0, version.length);
-      if (main > compactRevision || isRetained(store.index, { head, revision, compactRevision })) {
+      if (main > compactRevision || isRetained(store.index, { head, revision }, compactRevision)) {
         visit({ revision, bytes: version, head });
       }
     }
@@ -64,13 +68,10 @@ export function* visitRetainedVersions(
 }
 
 /** Whether a version in a block can still be read, that is, no compaction has superseded it. */
-function isRetained(
+export function isRetained(
   index: KeyIndex,
-  {
-    head,
-    revision,
-    compactRevision,
-  }: Pick<RetainedVersion, "head" | "revision"> & Pick<RetainedRange, "compactRevision">,
+  { head, revision }: Pick<RetainedVersion, "head" | "revision">,
+  compactRevision: number,
 ): boolean {
   const isBefore = revision.main < compactRevision;
   if (isBefore && head.version === 0) return false;

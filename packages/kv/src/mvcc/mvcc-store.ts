@@ -21,7 +21,10 @@ import { toBinaryString } from "./binary-string.js";
 import { type Change, changeType, StoredChange } from "./change.js";
 import { changesOfKeys } from "./changes-of-keys.js";
 import { CleanUp } from "./clean-up.js";
+import { type HashSteps, hashStoredBlocks } from "./hash-stored-blocks.js";
+import type { JobThread } from "./job-host.js";
 import {
+  isRetained,
   type RetainedRange,
   type RetainedVersion,
   visitRetainedVersions,
@@ -30,13 +33,13 @@ import { contains, isSingleKey, type KeyRange, keyRange } from "./key-range.js";
 import type { IndexEntry } from "./keys/index-entry.js";
 import type { KeyIndex } from "./keys/key-index.js";
 import { OperationCounts } from "./operation-counts.js";
-import { endOf } from "./revision.js";
+import { BEFORE_ALL, endOf } from "./revision.js";
 import type { Offload } from "./running-job.js";
 import { Scrub } from "./scrub.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
 import { StoredData } from "./stored-data.js";
 import { type Version, VersionHead } from "./version-bytes.js";
-import { EtcdHash, StateHash, type VersionHash } from "./version-hash.js";
+import { EtcdHash, StateHash } from "./version-hash.js";
 import type { VersionLocation, VersionLog } from "./version-log.js";
 import type { LeaseIndex } from "./keys/lease-index.js";
 
@@ -406,42 +409,58 @@ export class MvccStore {
 
   /**
    * Computes the hash that members compare with each other. The generator pauses regularly, so that
-   * the caller can do other work. Throws `StoreError` if a compaction overtakes it.
+   * the caller can do other work. Throws `StoreError` if a compaction overtakes it. A large store
+   * uses `thread`.
    */
-  hash(asked: number): Generator<undefined, HashResult> {
-    return this.#hash(asked, () => new StateHash());
+  hash(asked: number, thread?: JobThread): HashSteps<HashResult> {
+    const isLarge = this.log.bytes >= this.limits.verifiedAtStartBytes;
+    return this.#hash(asked, (range) => this.#hashState(range, isLarge ? thread : undefined));
   }
 
   /** Like `hash`, but computes etcd's hash and leaves out the `hidden` keys. */
-  hashKv(asked: number, hidden?: KeyRange): Generator<undefined, HashResult> {
-    return this.#hash(asked, (range) => new EtcdHash(this, range), hidden);
+  hashKv(asked: number, hidden?: KeyRange): HashSteps<HashResult> {
+    return this.#hash(asked, (range) => this.#hashAsEtcd(range, hidden));
   }
 
-  *#hash(
-    asked: number,
-    hashOf: (range: RetainedRange) => VersionHash,
-    hidden?: KeyRange,
-  ): Generator<undefined, HashResult> {
+  *#hash(asked: number, begin: (range: RetainedRange) => HashSteps<number>): HashSteps<HashResult> {
     const range = { revision: this.readRevision(asked), compactRevision: this.#compactRevision };
-    const hash = hashOf(range);
-    const steps = visitRetainedVersions(this, range, (version) => {
-      if (hidden && contains(hidden, toBinaryString(version.head.key))) return;
-      const isKeptForWatches =
-        version.revision.main === range.compactRevision && this.#isSuperseded(version);
-      if (!isKeptForWatches) hash.add(version);
-    });
-    while (!steps.next().done) {
-      yield undefined;
+    for (const steps = begin(range); ;) {
+      const { done, value } = steps.next();
+      if (done) return { hash: value, ...range };
+      yield value;
       if (this.#compactRevision !== range.compactRevision) throw new StoreError("compacted");
     }
-    return { hash: hash.value, ...range };
+  }
+
+  *#hashState(range: RetainedRange, thread?: JobThread): HashSteps<number> {
+    const hash = new StateHash();
+    const { compactRevision } = range;
+    const isHashed = (version: RetainedVersion): boolean =>
+      isRetained(this.index, version, compactRevision) && !this.#isKeptForWatches(version);
+    const from = thread
+      ? yield* hashStoredBlocks(this, { hash, range, thread, isHashed })
+      : BEFORE_ALL;
+    yield* visitRetainedVersions(this, { ...range, from }, (version) => {
+      if (!this.#isKeptForWatches(version)) hash.add(version);
+    });
+    return hash.value;
+  }
+
+  *#hashAsEtcd(range: RetainedRange, hidden?: KeyRange): HashSteps<number> {
+    const hash = new EtcdHash(this, range);
+    yield* visitRetainedVersions(this, range, (version) => {
+      if (hidden && contains(hidden, toBinaryString(version.head.key))) return;
+      if (!this.#isKeptForWatches(version)) hash.add(version);
+    });
+    return hash.value;
   }
 
   /**
-   * Whether the same transaction changed the key again after this version. etcd and earlier Sagong
+   * Whether the compacted revision changed the key again after this version. etcd and earlier Sagong
    * releases remove such a version when they compact at its revision, so hashes must skip it.
    */
-  #isSuperseded({ head, revision: { main, sub } }: RetainedVersion): boolean {
+  #isKeptForWatches({ head, revision: { main, sub } }: RetainedVersion): boolean {
+    if (main !== this.#compactRevision) return false;
     return this.index.find(toBinaryString(head.key), endOf(main))?.sub !== sub;
   }
 }

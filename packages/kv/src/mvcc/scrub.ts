@@ -2,6 +2,7 @@
 import type { IndexFiles } from "./backend.js";
 import type { BlockToCheck } from "./check-blocks.js";
 import type { BlockEntry } from "./directory-page.js";
+import { runWithoutFiles } from "./job-host.js";
 import type { Run } from "./keys/run.js";
 import { BEFORE_ALL, type Revision } from "./revision.js";
 import { type JobProgress, type Offload, RunningJob } from "./running-job.js";
@@ -20,7 +21,7 @@ export class Scrub {
   readonly #lastRevision: number;
   readonly #uncheckedRuns: Run[];
   #lastBlock: Revision = BEFORE_ALL;
-  #isFetching = false;
+  #isWaiting = false;
   #failure: { readonly error: unknown } | undefined;
   #job: RunningJob | undefined;
   /** The run that the job reads. */
@@ -35,7 +36,7 @@ export class Scrub {
   /** Verifies about `bytesMax` of blocks, or a part of a run. Throws `DamagedDatabaseError`. */
   step(bytesMax: number, offload?: Offload): JobProgress {
     if (this.#failure) throw this.#failure.error;
-    while (!this.#isFetching) {
+    while (!this.#isWaiting) {
       // A merge may replace the run. It verifies each page that it reads.
       if (this.#run && !this.#data.runs.includes(this.#run)) this.#job = undefined;
       const progress = this.#job?.step(bytesMax, offload) ?? "done";
@@ -71,19 +72,19 @@ export class Scrub {
   }
 
   async #fetchAndCheck(entries: readonly BlockEntry[], offload: Offload): Promise<void> {
-    this.#isFetching = true;
+    this.#isWaiting = true;
     const fetch = async (entry: BlockEntry): Promise<BlockToCheck> => ({
       ...this.#describe(entry),
       bytes: (await this.#data.log.fetch(entry)).bytes,
     });
     try {
-      this.#check(await Promise.all(entries.map(fetch)));
-      this.#job?.step(0, offload);
+      const blocks = await Promise.all(entries.map(fetch));
+      await runWithoutFiles({ kind: "check blocks", blocks }, offload.thread);
     } catch (error) {
       this.#failure = { error };
-      offload.wake();
     }
-    this.#isFetching = false;
+    this.#isWaiting = false;
+    offload.wake();
   }
 
   #describe(entry: BlockEntry): Omit<BlockToCheck, "bytes"> {

@@ -12,9 +12,10 @@ import { encodeBucketEntry } from "./etcd-key-bucket.js";
 import type { RetainedRange, RetainedVersion } from "./kept-versions.js";
 import { toBinaryString } from "./binary-string.js";
 import type { KeyIndex } from "./keys/key-index.js";
-import { compareRevisions, endOf, revisionKey } from "./revision.js";
+import { compareRevisions, endOf, type Revision, revisionKey } from "./revision.js";
+import { VersionBlock } from "./version-block.js";
 
-export interface VersionHash {
+interface VersionHash {
   add(version: RetainedVersion): void;
   readonly value: number;
 }
@@ -22,10 +23,33 @@ export interface VersionHash {
 export class StateHash implements VersionHash {
   value = 0;
 
-  add({ revision, bytes }: RetainedVersion): void {
+  add({ revision, bytes }: Omit<RetainedVersion, "head">): void {
     this.value = crc32c(revisionKey(revision.main, revision.sub), this.value);
     this.value = crc32c(bytes, this.value);
   }
+}
+
+export interface HashJob {
+  readonly kind: "hash blocks";
+  /** The `StateHash` of the earlier versions. */
+  readonly seed: number;
+  readonly blocks: readonly {
+    readonly first: Revision;
+    readonly bytes: Uint8Array;
+    readonly positions: readonly number[];
+  }[];
+}
+
+/** The steps of a job (job.ts). Verifies the versions at the positions, and adds them to the hash. */
+export function* hashBlocks({ seed, blocks }: HashJob): Generator<number, number> {
+  const hash = new StateHash();
+  hash.value = seed;
+  for (const { first, bytes, positions } of blocks) {
+    const block = VersionBlock.read(bytes, first);
+    for (const i of positions) hash.add({ revision: block.revisionAt(i), bytes: block.at(i) });
+    yield bytes.length;
+  }
+  return hash.value;
 }
 
 /** The hash begins with the name of the bucket. */

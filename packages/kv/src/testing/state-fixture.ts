@@ -160,7 +160,7 @@ export class StateFixture {
   }
 }
 
-function runHashSteps(steps: Generator<undefined, HashResult>): number {
+function runHashSteps(steps: Generator<unknown, HashResult>): number {
   for (;;) {
     const step = steps.next();
     if (step.done) return step.value.hash;

@@ -283,4 +283,13 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     expects: ["members-equal", "members-equal-hash", "linearizable", "no-crash"],
     hints: { faults: ["crash-in-compaction", "kill-all", "overload"] },
   },
+  {
+    name: "restarted-merge-repeats-its-output",
+    class: "own: index",
+    mistake: "a merge whose worker has died appends the beginning of its run a second time",
+    file: "packages/kv/src/mvcc/running-job.ts",
+    edits: [{ find: "if (this.#outputBytes > this.#files.sizeOf(file))", replace: "" }],
+    expects: ["no-crash"],
+    hints: {},
+  },
 ];

@@ -7,6 +7,7 @@ import { contains, type KeyRange } from "../key-range.js";
 import { AFTER_ALL, compareRevisions, endOf, type Revision } from "../revision.js";
 import type { StoreLimits } from "../store-limits.js";
 import type { IndexEntry } from "./index-entry.js";
+import { hashOfText } from "./key-hash.js";
 import { KeyIndex } from "./key-index.js";
 
 const EVERYTHING: KeyRange = { start: "", end: undefined };
@@ -154,6 +155,16 @@ describe("KeyIndex", () => {
       compareWithModel(both, keys, random);
       const files = both.index.runSet.runs.map(({ file }) => file);
       expect(new Set(both.files.list())).toEqual(new Set(files));
+    }
+  });
+
+  it("tells keys with the same hash apart", () => {
+    const keys = ["key-43319", "key-58645"];
+    expect(new Set(keys.map(hashOfText)).size).toBe(1);
+    const both = new IndexAndModel(TINY_LIMITS);
+    for (const key of [...keys, ...keys]) {
+      both.write([[key, 0n]]);
+      compareWithModel(both, keys, seededRandom(1));
     }
   });
 

@@ -7,7 +7,7 @@ import type { StoreLimits } from "../store-limits.js";
 import type { EntryFields } from "./index-entry.js";
 import { LeafReader } from "./leaf-reader.js";
 import { type MergeInput, reorderInputs } from "./merge-queue.js";
-import { type FileSpan, RunScan } from "./run-scan.js";
+import { type RunSpan, RunScan } from "./run-scan.js";
 import { RunWriter } from "./run-writer.js";
 
 export interface MergeJob {
@@ -44,7 +44,7 @@ export function countRunsToMerge(sizes: readonly number[]): number {
 /** The steps of a job (job.ts). Returns undefined if no entry is left. */
 export function* mergeRuns(
   job: MergeJob,
-): Generator<number | Uint8Array | FileSpan, IndexRun | undefined, Uint8Array> {
+): Generator<number | Uint8Array | RunSpan, IndexRun | undefined, Uint8Array> {
   const writer = new RunWriter(job.file, job.limits);
   const merge = new RunMerge(writer, job.cleanedRevision);
   const queue: Input[] = [];

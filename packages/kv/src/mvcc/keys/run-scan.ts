@@ -9,17 +9,16 @@ import {
   type IndexPagePointer,
   type IndexRun,
 } from "../../gen/store.js";
+import type { FileSpan } from "../backend.js";
 import type { StoreLimits } from "../store-limits.js";
 import { checkPage } from "./run-pages.js";
 
-export interface FileSpan {
+export interface RunSpan extends FileSpan {
   readonly file: number;
-  readonly offset: number;
-  readonly length: number;
 }
 
 /** Work that asks its caller for the bytes of spans. */
-export type Reading<Result> = Generator<FileSpan, Result, Uint8Array>;
+type Reading<Result> = Generator<RunSpan, Result, Uint8Array>;
 
 interface UnreadPage {
   readonly pointer: IndexPagePointer;
@@ -35,7 +34,7 @@ const BRANCHES_PER_SPAN = 4;
 export function* checkRun(
   run: IndexRun,
   limits: StoreLimits,
-): Generator<FileSpan | number, undefined, Uint8Array> {
+): Generator<RunSpan | number, undefined, Uint8Array> {
   const scan = new RunScan(run, limits);
   for (let leaf = yield* scan.nextLeaf(); leaf; leaf = yield* scan.nextLeaf()) yield leaf.length;
   return undefined;

@@ -141,7 +141,7 @@ export class RunSet {
     this.#merges.pop();
     const { inputs, job, obsolete } = merge;
     const from = this.#runs.findIndex((run) => inputs.includes(run));
-    const merged = job.result ? [this.#seal(job.result)] : [];
+    const merged = typeof job.result === "object" ? [this.#seal(job.result)] : [];
     this.#runs = this.#runs.toSpliced(from, inputs.length, ...merged);
     for (const { file } of inputs) {
       this.#files.remove(file);

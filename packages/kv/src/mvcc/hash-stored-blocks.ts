@@ -1,0 +1,81 @@
+/**
+ * Computes the `StateHash` of the stored blocks on other threads. This thread only asks the index which
+ * versions a compaction has kept.
+ */
+import type { BlockEntry } from "./directory-page.js";
+import { type JobThread, runWithoutFiles } from "./job-host.js";
+import { type RetainedRange, type RetainedVersion, STEP_BYTES } from "./kept-versions.js";
+import { BEFORE_ALL, compareRevisions, type Revision } from "./revision.js";
+import type { VersionBlock } from "./version-block.js";
+import { VersionHead } from "./version-bytes.js";
+import type { StateHash } from "./version-hash.js";
+import type { VersionLog } from "./version-log.js";
+
+/** The caller pauses after each step, and waits for the step's promise. */
+export type HashSteps<Result> = Generator<Promise<unknown> | undefined, Result>;
+
+interface HashOptions {
+  readonly hash: StateHash;
+  readonly range: RetainedRange;
+  readonly thread: JobThread;
+  /** Decides on the versions up to the compacted revision. */
+  readonly isHashed: (version: RetainedVersion) => boolean;
+}
+
+/** Returns the revision from which the caller must add the remaining versions. */
+export function* hashStoredBlocks(
+  store: { readonly log: VersionLog },
+  options: HashOptions,
+): HashSteps<Revision> {
+  const { hash, range, thread } = options;
+  for (let next = BEFORE_ALL; ;) {
+    const { log } = store;
+    let fetched: readonly VersionBlock[] = [];
+    const reads = listEntries(log, next).map(async (one) => log.heldBlock(one) ?? log.fetch(one));
+    yield Promise.all(reads).then((blocks) => (fetched = blocks));
+    const lastBlock = fetched.at(-1);
+    const last = lastBlock?.revisionAt(lastBlock.count - 1);
+    if (!last || compareRevisions(last, next) < 0) return next;
+    const blocks = fetched.map((block) => ({
+      first: block.first,
+      // A message would copy the whole buffer, which a held block shares with others.
+      bytes: new Uint8Array(block.bytes),
+      positions: selectPositions(block, next, options),
+    }));
+    const job = { kind: "hash blocks", seed: hash.value, blocks } as const;
+    yield runWithoutFiles(job, thread).then((result) => (hash.value = Number(result)));
+    next = { main: last.main, sub: last.sub + 1 };
+    if (last.main > range.revision) return next;
+  }
+}
+
+/** Begins with the block of the previous step's end, because a clean-up may have added versions to it. */
+function listEntries({ directory }: VersionLog, from: Revision): BlockEntry[] {
+  const previous = directory.find(from);
+  const entries = previous ? [previous] : [];
+  let entry = directory.after(from);
+  for (let bytes = 0; entry && bytes < STEP_BYTES; entry = directory.after(entry.first)) {
+    entries.push(entry);
+    bytes += entry.bytes;
+  }
+  return entries;
+}
+
+function selectPositions(
+  block: VersionBlock,
+  from: Revision,
+  { range, isHashed }: HashOptions,
+): number[] {
+  const positions: number[] = [];
+  for (let i = 0; i < block.count && block.mainAt(i) <= range.revision; i++) {
+    const revision = block.revisionAt(i);
+    if (compareRevisions(revision, from) < 0) continue;
+    if (revision.main <= range.compactRevision) {
+      const head = new VersionHead(block.at(i));
+      head.read(0, head.bytes.length);
+      if (!isHashed({ revision, bytes: head.bytes, head })) continue;
+    }
+    positions.push(i);
+  }
+  return positions;
+}
