@@ -32,7 +32,8 @@ export class MemoryIndexFiles implements IndexFiles {
   }
 
   async fetch(file: number, place: FileSpan): Promise<Uint8Array> {
-    return this.read(file, place);
+    // A message to another thread would copy the whole file behind a view.
+    return new Uint8Array(this.read(file, place));
   }
 
   remove(file: number): void {
