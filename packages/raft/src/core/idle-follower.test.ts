@@ -243,3 +243,39 @@ describe("a leader that delays appends to a follower", () => {
     expect(node.status.committed).toBe(5);
   });
 });
+
+describe("a leader with many reads", () => {
+  /** Follower 3 has confirmed two rounds, which went to both followers. */
+  function createBusyLeader() {
+    const { node, idle } = createLeader();
+    const takeHeartbeats = () => {
+      const { messages } = node.ready();
+      node.advance();
+      return messages.flatMap((one) => (one.kind === "heartbeat" ? `${one.to}: ${one.round}` : []));
+    };
+    const read = () => {
+      node.readIndex(1);
+      return takeHeartbeats();
+    };
+    const confirm = (from: bigint, round: number) =>
+      node.step({ kind: "heartbeat-response", from, to: 1n, term: 1, round, idle: true });
+    for (const round of [1, 2]) {
+      expect(read()).toEqual([`2: ${round}`, `3: ${round}`]);
+      confirm(3n, round);
+    }
+    return { node, idle, read, takeHeartbeats };
+  }
+
+  it("asks only the last majority, and asks all at the next heartbeat", () => {
+    const { node, read, takeHeartbeats } = createBusyLeader();
+    expect(read()).toEqual(["3: 3"]);
+    node.tick();
+    expect(takeHeartbeats()).toEqual(["2: 3", "3: 3"]);
+  });
+
+  it("also asks a follower that has clients", () => {
+    const { idle, read } = createBusyLeader();
+    idle(2n, false);
+    expect(read()).toEqual(["2: 3", "3: 3"]);
+  });
+});

@@ -20,8 +20,8 @@ import type { NodeId } from "./types.js";
 
 export interface IdleFollowerLimits {
   /**
-   * A leader counts as busy if it makes at least this many appends per tick. With 0, it is always
-   * busy.
+   * A leader counts as busy if it makes at least this many appends or read rounds per tick. With 0,
+   * it is always busy.
    */
   readonly appendsATick: number;
   /** Milliseconds for which the owner may hold back entries. */

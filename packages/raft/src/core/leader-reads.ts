@@ -2,6 +2,9 @@
  * Heartbeats, and the reads that they confirm (thesis §6.4). A read index is confirmed once a
  * majority has answered a heartbeat that was sent after the read arrived. All waiting reads share
  * one round.
+ *
+ * A busy leader omits the idle followers that the last round did not need. The regular heartbeat
+ * repeats the open round to all, so a silent follower delays reads by one interval at most.
  */
 import { ReadIndexRefusedError } from "./errors.js";
 import type { LogIndex, NodeId } from "./types.js";
@@ -19,6 +22,9 @@ export class LeaderReads {
   readonly #replication: Replication;
   readonly #queue = new ReadIndexQueue();
   #answers: ReadAnswer[] = [];
+  /** The members that confirmed the last round. */
+  #majority: ReadonlySet<NodeId> | undefined;
+  #roundsSinceBroadcast = 0;
 
   constructor(leader: Leader, replication: Replication) {
     this.#leader = leader;
@@ -53,17 +59,24 @@ export class LeaderReads {
    * committed (§8).
    */
   flush(): void {
-    const { log, term, id, configuration } = this.#leader;
+    const { log, term, id, configuration, config } = this.#leader;
     if (!this.#queue.hasWaiting || log.termAt(log.committed) !== term) return;
     const round = this.#queue.begin(id, log.committed);
+    const isBusy = this.#roundsSinceBroadcast++ >= config.idleFollowers.appendsATick;
     if (configuration.isAlone(id)) this.onHeartbeatAck(id, round);
-    else this.broadcastHeartbeat();
+    else this.#sendHeartbeats(false, isBusy ? this.#majority : undefined);
   }
 
   broadcastHeartbeat(resigns = false): void {
+    this.#roundsSinceBroadcast = 0;
+    this.#sendHeartbeats(resigns, undefined);
+  }
+
+  #sendHeartbeats(resigns: boolean, needed: ReadonlySet<NodeId> | undefined): void {
     const { id: from, term, log } = this.#leader;
     const round = this.#queue.openRound;
-    for (const [to, { match }] of this.#replication.progress) {
+    for (const [to, { match, isIdle }] of this.#replication.progress) {
+      if (isIdle && needed?.has(to) === false) continue;
       const commit = Math.min(match, log.committed);
       this.#leader.send({ from, to, term, kind: "heartbeat", commit, round, resigns });
     }
@@ -72,8 +85,11 @@ export class LeaderReads {
   /** Handles the answer of `from` to a heartbeat of `round`. */
   onHeartbeatAck(from: NodeId, round: number): void {
     const { id, term, configuration } = this.#leader;
-    const hasQuorum = (acks: ReadonlySet<NodeId>): boolean =>
-      configuration.hasMajority((voter) => acks.has(voter));
+    const hasQuorum = (acks: ReadonlySet<NodeId>): boolean => {
+      const isMajority = configuration.hasMajority((voter) => acks.has(voter));
+      if (isMajority) this.#majority = acks;
+      return isMajority;
+    };
     for (const read of this.#queue.acknowledge(from, round, hasQuorum)) {
       const { context, index } = read;
       if (read.from === undefined) this.#answers.push({ context, index });
@@ -87,6 +103,7 @@ export class LeaderReads {
   /** Counts the answers again after a membership change: they may be a majority of the new configuration. */
   recountAcks(): void {
     const { id } = this.#leader;
+    this.#majority = undefined;
     this.onHeartbeatAck(id, this.#queue.openRound);
   }
 
