@@ -8,7 +8,11 @@ import { createEtcdClient } from "@sagong/kv/client";
 
 /** @typedef {import("../shared/clusters.mjs").Cluster} Cluster */
 /** @typedef {import("@sagong/kv/client").EtcdClient} EtcdClient */
-/** Of all members, and of their busiest thread. @typedef {{ cpuMicros: number, threadMicros: number }} CpuTimes */
+/**
+ * @typedef {object} CpuTimes
+ * @property {number} cpuMicros of all members
+ * @property {number} threadMicros of their busiest thread
+ */
 
 /** A key that no load writes. */
 const NO_KEY = new TextEncoder().encode("bench/nothing");

@@ -58,6 +58,12 @@ describe("SocketWriter", () => {
     expect((await received).equals(Buffer.concat([MANY, Buffer.from("abc")]))).toBe(true);
   });
 
+  it("says that the kernel has the bytes only while the stream holds none", async () => {
+    const { writer } = await openWriter();
+    const writes = [[Uint8Array.of(1)], [MANY], [Uint8Array.of(2)], []];
+    expect(writes.map((parts) => writer.write(parts))).toEqual([true, false, false, false]);
+  });
+
   it("does not write ahead of the bytes that a corked socket has buffered", async () => {
     const { socket, client, writer } = await openWriter();
     socket.cork();

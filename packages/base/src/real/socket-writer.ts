@@ -47,16 +47,20 @@ export class SocketWriter {
     if (written < text.length) this.#socket.write(text.slice(written), "latin1");
   }
 
-  /** Writes the parts one after the other. They must not change until the socket has sent them. */
-  write(parts: readonly Uint8Array[]): void {
+  /**
+   * Writes the parts one after the other. They must not change until the socket has sent them.
+   * Returns true if the kernel has taken them and all earlier bytes.
+   */
+  write(parts: readonly Uint8Array[]): boolean {
     let written = 0;
     try {
       const descriptor = this.#usableDescriptor();
       if (descriptor !== NO_DESCRIPTOR) written = writeParts(descriptor, parts);
     } catch (error) {
-      if (this.#destroyOnFailure(error)) return;
+      if (this.#destroyOnFailure(error)) return false;
     }
     this.#directBytes += written;
+    const isDirect = written > 0;
     let isCorked = false;
     for (const part of parts) {
       if (written < part.length) {
@@ -67,6 +71,7 @@ export class SocketWriter {
       written -= part.length;
     }
     if (isCorked) this.#socket.uncork();
+    return isDirect && !isCorked;
   }
 
   /**

@@ -92,6 +92,11 @@ export abstract class Connection<State extends AnyState> {
     return output;
   }
 
+  /** Lets the connection overwrite all output that was taken so far. */
+  reuseOutput(): void {
+    this.state.writer.reuse();
+  }
+
   /**
    * Sends content on a stream. The data must not change afterwards. Returns false if the caller
    * should wait for the event `writable` before it sends more. This method and the following ones

@@ -8,6 +8,8 @@ import { Flag, FRAME_HEADER_BYTES, FrameType, type Setting } from "./frame.js";
 
 /** Size of the slabs from which small frames are cut. */
 const SLAB_BYTES = 32_768;
+/** Replaces a reused slab that was too small for the frames of one turn. */
+const REUSED_SLAB_BYTES = 65_536;
 /**
  * Payloads of at least this size are not copied. Copying them would cost more than adding a part to
  * the write.
@@ -28,6 +30,7 @@ export class FrameWriter {
   #start = 0;
   #parts: Uint8Array[] = [];
   #partBytes = 0;
+  #slabBytes = SLAB_BYTES;
 
   /** Number of bytes that wait to be taken. */
   get pendingBytes(): number {
@@ -41,6 +44,12 @@ export class FrameWriter {
     this.#parts = [];
     this.#partBytes = 0;
     return parts;
+  }
+
+  /** Writes into the slab again. Nobody may still need any bytes that were taken. */
+  reuse(): void {
+    this.#slabBytes = REUSED_SLAB_BYTES;
+    if (this.pendingBytes === 0) this.#start = this.#length = 0;
   }
 
   writeRaw(bytes: Uint8Array): void {
@@ -156,7 +165,7 @@ export class FrameWriter {
   #reserve(bytes: number): void {
     if (this.#length + bytes <= this.#slab.length) return;
     this.#flushSlab();
-    this.#slab = new Uint8Array(SLAB_BYTES);
+    this.#slab = new Uint8Array(this.#slabBytes);
     this.#start = 0;
     this.#length = 0;
   }

@@ -256,7 +256,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
       // Collect the callbacks before more frames are created. At this point, all data of ended
       // streams is in this output or in earlier output.
       const told = this.#waiting.size > 0 ? this.#takeEndedCallbacks() : undefined;
-      this.#writer.write(connection.takeOutput());
+      if (this.#writer.write(connection.takeOutput())) connection.reuseOutput();
       // The callback runs after all earlier bytes.
       if (told) socket.write(EMPTY_BYTES, (error) => runSentCallbacks(told, error));
       this.#handleEvents();
