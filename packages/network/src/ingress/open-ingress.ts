@@ -28,7 +28,7 @@ export interface OpenIngressOptions extends Pick<
 > {
   readonly nodeName?: string | undefined;
   /** The certificate for hosts that have no certificate of their own. */
-  readonly defaultPair: KeyPair;
+  readonly defaultPair: () => KeyPair;
   /** Whether this process writes the status of gateways. */
   readonly writesStatus: boolean;
 }
@@ -95,7 +95,11 @@ export function openIngress(
       hosts,
       publicHosts,
       ports,
-      tls: { ...defaultPair, contextOf: (name) => certificates.contextOf(name) },
+      tls: {
+        ...defaultPair(),
+        current: defaultPair,
+        contextOf: (name) => certificates.contextOf(name),
+      },
       handle: (exchange) => handler.handle(exchange),
       onListening: (now) => {
         open = now;

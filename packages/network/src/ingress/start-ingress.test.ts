@@ -10,7 +10,7 @@ import {
   openIngressCluster,
   ingressSpecFor,
 } from "@sagong/fixtures/ingress-cluster";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { selfSignedPair } from "./http/certificates.js";
 
 let cluster: IngressCluster;
@@ -26,7 +26,25 @@ const startNamedServer = (name: string) =>
     response.end(JSON.stringify({ url: request.url, headers: request.headers }));
   });
 
+async function fetchCertificate(servername: string) {
+  const port = cluster.ingress.ports.https;
+  const socket = connect({ host: "127.0.0.1", port, servername, rejectUnauthorized: false });
+  await once(socket, "secureConnect");
+  const certificate = socket.getPeerCertificate();
+  socket.destroy();
+  return certificate;
+}
+
 describe("startIngress()", () => {
+  it("renews its default certificate before it expires", async () => {
+    const first = await fetchCertificate("web.test");
+    const now = vi.spyOn(Date, "now").mockReturnValue(Date.parse(first.valid_to) - 86_400_000);
+    onTestFinished(() => now.mockRestore());
+    const second = await fetchCertificate("web.test");
+    expect(Date.parse(second.valid_to)).toBeGreaterThan(Date.parse(first.valid_to));
+    expect((await fetchCertificate("")).fingerprint).toBe(second.fingerprint);
+  });
+
   it("routes a host to its service, and adds forwarding headers", async () => {
     const port = await cluster.listen(startNamedServer("a"));
     await cluster.serve("web", [port]);
@@ -63,14 +81,7 @@ describe("startIngress()", () => {
       });
       return new X509Certificate(cert).fingerprint;
     };
-    const fetchFingerprint = async (servername: string) => {
-      const port = cluster.ingress.ports.https;
-      const socket = connect({ host: "127.0.0.1", port, servername, rejectUnauthorized: false });
-      await once(socket, "secureConnect");
-      const { fingerprint } = socket.getPeerCertificate();
-      socket.destroy();
-      return fingerprint;
-    };
+    const fetchFingerprint = async (name: string) => (await fetchCertificate(name)).fingerprint;
     const any = await addGateway("any");
     const wildcard = await addGateway("wildcard", "*.shop.test");
     await expect.poll(() => fetchFingerprint("a.b.shop.test")).toBe(wildcard);

@@ -5,7 +5,7 @@
 import { networkInterfaces } from "node:os";
 import { errorText } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
-import { selfSignedPair } from "./http/certificates.js";
+import { createDefaultPair } from "./http/certificates.js";
 import { IngressStatus } from "./ingress-status.js";
 import { openIngress } from "./open-ingress.js";
 import type { Entry } from "./routes/route.js";
@@ -60,7 +60,7 @@ export async function startIngress(
   dependencies: ComponentDependencies,
 ): Promise<RunningIngress> {
   const { clock, logger } = dependencies;
-  const defaultPair = selfSignedPair({ clock });
+  const defaultPair = createDefaultPair({ clock });
   let ports: RunningIngress["ports"] = {};
   const parts = openIngress(
     {

@@ -1,5 +1,5 @@
 /** Selects the certificate for a client by the requested server name. */
-import { generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import type { SecureContext } from "node:tls";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import type { Clock, Logger } from "@sagong/base";
@@ -15,6 +15,7 @@ interface CachedCertificate {
 }
 
 const DAY_MS = 86_400_000;
+const RENEW_DAYS = 30;
 
 export class Certificates {
   readonly #secretOf: (key: string) => Secret | undefined;
@@ -73,6 +74,18 @@ export class Certificates {
     this.#logger.warn("certificate cannot be used", { secret, error: result.error });
     return undefined;
   }
+}
+
+/** Returns a function that gives the same self-signed pair until a month before it expires. */
+export function createDefaultPair({ clock }: { readonly clock: Clock }): () => KeyPair {
+  let pair: KeyPair | undefined;
+  let renewAtMs = 0;
+  return () => {
+    if (pair && clock.wallMs() < renewAtMs) return pair;
+    pair = selfSignedPair({ clock });
+    renewAtMs = Date.parse(new X509Certificate(pair.cert).validTo) - RENEW_DAYS * DAY_MS;
+    return pair;
+  };
 }
 
 /**

@@ -59,6 +59,7 @@ export class IngressWorkers {
     const [ownShare = 0, ...shares] = sharesToMove(loads);
     server.shedConnections(ownShare);
     for (const [index, worker] of serving.entries()) {
+      worker.setDefaultPair(this.#options.defaultPair());
       worker.serve(server.openPorts);
       worker.shedConnections(shares[index] ?? 0);
     }

@@ -30,16 +30,19 @@ export async function startIngressWorker(
 ): Promise<RunningComponent> {
   const { clock, logger } = dependencies;
   let server: IngressServer | undefined;
-  const defaultPair = await new Promise<KeyPair>((resolve) => {
+  let defaultPair: KeyPair;
+  await new Promise<void>((resolve) => {
     parent.on("message", (received, socket) => {
       const message = received as MessageToWorker; // The parent runs the same program.
-      if (message.type === "begin") resolve(message.defaultPair);
-      else if (server) handleParentMessage(server, message, socket);
+      if (message.type === "begin") {
+        defaultPair = message.defaultPair;
+        resolve();
+      } else if (server) handleParentMessage(server, message, socket);
     });
   });
   const ports = { http: 0, https: 0 }; // Not used: the parent has opened the ports.
   const parts = openIngress(
-    { hosts, ports, defaultPair, writesStatus: false, onListening: () => {} },
+    { hosts, ports, defaultPair: () => defaultPair, writesStatus: false, onListening: () => {} },
     dependencies,
   );
   server = parts.server;

@@ -4,7 +4,7 @@ import type { Entry } from "../routes/route.js";
 import type { ProcessLoad } from "./plan-processes.js";
 
 export type MessageToWorker =
-  /** The first message. `defaultPair` is the certificate for hosts without their own. */
+  /** The first message, repeated after a renewal. `defaultPair` is for hosts without a certificate. */
   | { readonly type: "begin"; readonly defaultPair: KeyPair }
   /** Accept connections from the server that comes with the message. */
   | {

@@ -23,7 +23,7 @@ export interface WorkerProgram {
 export interface WorkerOptions {
   readonly program: WorkerProgram;
   /** The certificate for hosts without their own. All processes present the same certificate. */
-  readonly defaultPair: KeyPair;
+  readonly defaultPair: () => KeyPair;
   /** Time that running requests have to finish when the worker ends. */
   readonly graceMs: number;
 }
@@ -51,6 +51,7 @@ export class WorkerProcess {
   readonly #logger: Logger;
   /** The ports from which the worker accepts connections. */
   readonly #ports = new Set<OpenPort>();
+  #defaultPair: KeyPair | undefined;
 
   constructor(
     number: number,
@@ -86,6 +87,12 @@ export class WorkerProcess {
         resolve();
       });
     });
+    this.setDefaultPair(defaultPair());
+  }
+
+  setDefaultPair(defaultPair: KeyPair): void {
+    if (defaultPair === this.#defaultPair) return;
+    this.#defaultPair = defaultPair;
     this.#send({ type: "begin", defaultPair });
   }
 
