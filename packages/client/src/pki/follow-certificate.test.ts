@@ -49,7 +49,7 @@ it("followCertificate() makes a scheduler serve its renewed kubeconfig certifica
   await setImmediate();
   const renewed = await write();
   expect(renewed).not.toBe(first);
-  clock.advance(86_400_000);
+  clock.advance(60_000);
   await setImmediate();
   expect(await readServerCertificate()).toBe(renewed.trim());
   await end();

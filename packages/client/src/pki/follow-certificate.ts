@@ -26,5 +26,6 @@ export function followCertificate(
     }
     return Promise.resolve();
   };
-  return renewCertificates(follow, dependencies);
+  // Checks at each poll: after a suspension, the old certificate may have expired already.
+  return renewCertificates(follow, dependencies, 0);
 }

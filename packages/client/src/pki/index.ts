@@ -44,7 +44,7 @@ export {
   openPki,
   STORE_CERTIFICATES,
 } from "./pki.js";
-export { renewCertificates } from "./renew-certificates.js";
+export { DATE_POLL_MS, renewCertificates } from "./renew-certificates.js";
 export {
   certificateSerials,
   followRevocations,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { renewCertificates } from "./renew-certificates.js";
 import { type KeyPair, openPki } from "./pki.js";
 
@@ -31,3 +31,19 @@ it("renewCertificates() keeps a server's certificate valid over years of uptime"
   expect(shown).toHaveLength(3);
   await end();
 });
+
+it.each([1, -1])(
+  "renewCertificates() checks once when the date jumps by %i week",
+  async (weeks) => {
+    const clock = new VirtualClock();
+    const open = vi.fn<() => Promise<void>>(() => Promise.resolve());
+    const end = renewCertificates(open, { clock, logger: silentLogger });
+    vi.spyOn(clock, "wallMs").mockReturnValue(clock.wallMs() + weeks * WEEK_MS);
+    for (let minute = 0; minute < 3; minute++) {
+      clock.advance(60_000);
+      await setImmediate();
+      expect(open).toHaveBeenCalledOnce();
+    }
+    await end();
+  },
+);

@@ -103,7 +103,7 @@ it("TrustBundlePublisher restores its bundle, and replaces it only for a new CA"
   const { trustBundle } = (await client.get(BUNDLES, BUNDLE)).spec;
   expect(trustBundle).not.toBe(rootCa);
   rootCa = testAuthority().ca;
-  await cluster.elapse(3_600_000);
+  await cluster.elapse(60_000);
   expect((await client.list(BUNDLES)).items.map(({ spec }) => spec.trustBundle)).toEqual([
     rootCa,
     trustBundle,

@@ -21,7 +21,7 @@ export interface PublishedBundle {
 }
 
 /** Interval of the checks for a renewed CA. */
-const RECHECK_MS = 3_600_000;
+const RECHECK_MS = 60_000;
 const HASH_LENGTH = 24;
 
 export class TrustBundlePublisher extends QueueController {

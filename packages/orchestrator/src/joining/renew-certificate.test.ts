@@ -10,7 +10,7 @@ import {
   writeCertificateRequest,
 } from "@sagong/client/pki";
 import { advanceClock } from "@sagong/insight/fork";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
 import { runRenewalLoop } from "./renew-certificate.js";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-keep-"));
@@ -18,7 +18,7 @@ afterAll(() => rmSync(dir, { recursive: true }));
 
 const HOUR_MS = 3_600_000;
 
-it("runRenewalLoop() renews after most of the lifetime, and retries on failure", async () => {
+it("runRenewalLoop() renews after most of the lifetime, also after a failure or a suspension", async () => {
   const clock = new VirtualClock();
   const { authority } = await openPki(dir, { clock });
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -55,6 +55,9 @@ it("runRenewalLoop() renews after most of the lifetime, and retries on failure",
   expect(renewed).toHaveLength(2);
   await advanceClock(clock, 9.5 * HOUR_MS);
   expect(renewed).toHaveLength(3);
+  vi.spyOn(clock, "wallMs").mockReturnValue(clock.wallMs() + 9.5 * HOUR_MS);
+  await advanceClock(clock, 60_000);
+  expect(renewed).toHaveLength(4);
   closing.abort();
   await done;
 });

@@ -1,6 +1,7 @@
 /** Renews a certificate before it expires, as long as its holder runs. */
 import { X509Certificate } from "node:crypto";
 import { type Clock, errorText, type Logger, type Random, sleep } from "@sagong/base";
+import { DATE_POLL_MS } from "@sagong/client/pki";
 
 export interface RenewableCertificate {
   /** Description for the log. */
@@ -24,9 +25,6 @@ export interface RenewalDependencies {
  */
 const EARLIEST = 0.7;
 const SPREAD = 0.2;
-const RETRY_MS = 10_000;
-/** Node.js limits timers to 24 days. */
-const LOOK_MS = 86_400_000;
 
 /** Resolves when `signal` is aborted. */
 export async function runRenewalLoop(
@@ -35,19 +33,16 @@ export async function runRenewalLoop(
 ): Promise<void> {
   let dueMs = cert === undefined ? 0 : renewalMs(cert, random);
   while (!signal.aborted) {
-    let waitMs = Math.min(dueMs - clock.wallMs(), LOOK_MS);
-    if (waitMs <= 0) {
+    if (clock.wallMs() >= dueMs) {
       try {
         dueMs = renewalMs(await renew(), random);
         logger.info("certificate renewed", { certificate: name });
-        continue;
       } catch (error) {
         if (signal.aborted) return;
         logger.warn("certificate not renewed yet", { certificate: name, error: errorText(error) });
-        waitMs = RETRY_MS;
       }
     }
-    await sleep(clock, waitMs, signal);
+    await sleep(clock, DATE_POLL_MS, signal);
   }
 }
 
