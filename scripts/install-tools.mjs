@@ -10,6 +10,7 @@
  *   PostgreSQL for images;
  * - Patroni, which fails over PostgreSQL with the store;
  * - mmdebstrap, sshd, WireGuard, patchelf, nmap and tcpdump for the servers of deployments;
+ * - libfaketime, for clusters on a fast clock;
  * - pebble, an ACME server for tests;
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
@@ -58,6 +59,7 @@ const DEBIAN = {
   curl: "curl",
   etcd: "etcd-server",
   etcdctl: "etcd-client",
+  faketime: "faketime",
   fish: "fish",
   h2load: "nghttp2-client",
   ip: "iproute2",

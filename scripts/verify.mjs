@@ -35,6 +35,7 @@ await runNamedScript("verify", {
   deploy:
     "sagong deploy to three servers, with load, failed releases and lost servers (Debian, root)",
   leaks: "whether 1,000 pods leave anything behind (Linux, root)",
-  soak: "a cluster under everyday work for hours: nothing may grow without a bound",
+  soak: "three machines under work and faults for hours: nothing is lost or grows (Debian, root)",
+  "long-life": "a cluster on a fast clock renews each certificate and token (Debian, root)",
   "record-release": "records the interface of a release for the compatibility tests",
 });

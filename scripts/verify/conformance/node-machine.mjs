@@ -5,7 +5,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { removeControlGroup, runOnHost } from "../../../test/dist/deploy/support/test-server.js";
 import { Machine } from "../../../test/dist/support/machines.js";
@@ -14,6 +14,10 @@ import { root } from "../../lib/prepare.mjs";
 const BOOT = `${root}test/deploy/support/boot.sh`;
 /** Some tests name images that do not exist. Their pulls end on the node's own machine. */
 const REGISTRIES = "registry-1.docker.io registry.k8s.io gcr.io";
+/** Some builds of Node have their own shared libraries. Those of the system are there already. */
+const NODE_LIBRARIES = [join(process.execPath, "../../lib")].filter(
+  (path) => existsSync(path) && !path.startsWith("/usr/"),
+);
 
 /** The command that runs Sagong on such a machine. */
 export const SAGONG = [process.execPath, `${root}packages/cli/bin/sagong.mjs`];
@@ -27,6 +31,7 @@ export const SAGONG = [process.execPath, `${root}packages/cli/bin/sagong.mjs`];
  * @property {string} site temporary folder for the disks of all machines
  * @property {string} images folder with the images that the node has from the start
  * @property {string} log file for the output of the command
+ * @property {import("../soak/fast-clock.mjs").FastClock} [clock] default: the real one
  */
 
 /**
@@ -42,10 +47,10 @@ export const SAGONG = [process.execPath, `${root}packages/cli/bin/sagong.mjs`];
  * @returns {Promise<NodeMachine>}
  */
 export async function startNodeMachine(settings, words) {
-  const { name, address, router, routerAddress, site } = settings;
+  const { name, address, router, routerAddress, site, clock } = settings;
   const folder = join(site, name);
   const group = `${basename(site)}-${name}`;
-  await prepareDisk(folder, settings);
+  if (!existsSync(folder)) await prepareDisk(folder, settings);
   const machine = await Machine.open(name, { hasOwnProcesses: true });
   const stop = async () => {
     await machine.close();
@@ -57,12 +62,16 @@ export async function startNodeMachine(settings, words) {
     `ip address add ${address}/24 dev eth0 && ip route add default via ${routerAddress}`,
   );
   const [program = "", ...prefix] = machine.prefix;
-  const shared = [root, process.execPath].join("\n");
+  const shared = [root, process.execPath, ...NODE_LIBRARIES, clock?.folder ?? ""].join("\n");
   const log = openSync(settings.log, "w");
-  const child = spawn(program, [...prefix, "sh", BOOT, ...SAGONG, ...words], {
-    stdio: ["ignore", log, log],
-    env: { ...process.env, NAME: name, BASE: "/", FOLDER: folder, GROUP: group, SHARED: shared },
-  });
+  const child = spawn(
+    program,
+    [...prefix, "sh", BOOT, ...(clock?.prefix ?? []), ...SAGONG, ...words],
+    {
+      stdio: ["ignore", log, log],
+      env: { ...process.env, NAME: name, BASE: "/", FOLDER: folder, GROUP: group, SHARED: shared },
+    },
+  );
   closeSync(log);
   await once(child, "spawn");
   return { machine, disk: join(folder, "disk/root"), stop };

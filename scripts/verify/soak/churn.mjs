@@ -1,66 +1,57 @@
 // @ts-check
 /**
  * The everyday work of a small team on a cluster: rollouts, scaling, settings, jobs, short-lived
- * namespaces, custom resources, watches and reads. Each action repeats at its own interval.
+ * namespaces, custom resources, watches, reads and backups. Each action has its own interval.
  */
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { readArchive } from "../../../packages/orchestrator/dist/backup/backup-archive.js";
+import { backupsOf } from "../../../packages/orchestrator/dist/layout/backup-schedule.js";
+import { addressOf, DATA, WAIT_MS, waitUntil } from "./cluster.mjs";
+import { fetchText, podSpec, rollOut, webApp } from "./workloads.mjs";
 
 /** @typedef {import("../../../packages/orchestrator/dist/client/index.js").ClusterClient} ClusterClient */
 
+export const BACKUP_FLAGS = [
+  `--backup-dir=${DATA}/backups`,
+  "--backup-every=1m",
+  "--backup-keep=2",
+];
+
 const SECOND_MS = 1_000;
-const READY = { timeoutMs: 120 * SECOND_MS };
+const READY = { timeoutMs: WAIT_MS };
 const LARGE_SETTINGS_BYTES = 200_000;
 const SMALL_SETTINGS_BYTES = 1_000;
 const REPLICAS_MAX = 4;
 const WIDGET = { apiVersion: "soak.example.com/v1", kind: "Widget", plural: "widgets" };
 
-/** @param {readonly string[]} command */
-const podSpec = (command) => ({
-  terminationGracePeriodSeconds: 1,
-  containers: [{ name: "main", image: "host", command }],
-});
-
-/** @param {string} name @param {number} replicas */
-const deployment = (name, replicas) => ({
-  apiVersion: "apps/v1",
-  kind: "Deployment",
-  metadata: { name },
-  spec: {
-    replicas,
-    selector: { matchLabels: { app: name } },
-    template: {
-      metadata: { labels: { app: name } },
-      spec: podSpec(["sh", "-c", "while :; do date; sleep 2; done"]),
-    },
-  },
-});
-
-/** @param {string} name @param {number} seconds */
-const job = (name, seconds) => ({
+/** A job that needs DNS and a service. @param {string} name */
+const job = (name) => ({
   apiVersion: "batch/v1",
   kind: "Job",
   metadata: { name },
   spec: {
     ttlSecondsAfterFinished: 30,
-    template: { spec: { ...podSpec(["sleep", String(seconds)]), restartPolicy: "Never" } },
+    template: {
+      spec: {
+        ...podSpec(
+          "until timeout 5 wget -qO- http://web.default.svc.cluster.local; do sleep 1; done",
+        ),
+        restartPolicy: "Never",
+      },
+    },
   },
 });
 
 const SETUP = [
-  deployment("web", 2),
-  deployment("steady", 1),
-  {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name: "web" },
-    spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
-  },
+  ...webApp("web", 2),
   { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } },
   { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "large-settings" } },
   {
     apiVersion: "batch/v1",
     kind: "CronJob",
     metadata: { name: "report" },
-    spec: { schedule: "* * * * *", jobTemplate: { spec: job("report", 1).spec } },
+    spec: { schedule: "* * * * *", jobTemplate: { spec: job("report").spec } },
   },
   {
     apiVersion: "apiextensions.k8s.io/v1",
@@ -92,14 +83,6 @@ const SETUP = [
  * @type {Readonly<Record<string, { everyMs: number, act: (cluster: ClusterClient, n: number) => Promise<unknown> }>>}
  */
 const ACTIONS = {
-  rollout: {
-    everyMs: 60 * SECOND_MS,
-    act: async (cluster, n) => {
-      const annotations = { round: String(n) };
-      await cluster.deployments.patch("web", { spec: { template: { metadata: { annotations } } } });
-      await cluster.ready("deployment/web", READY);
-    },
-  },
   scale: {
     everyMs: 25 * SECOND_MS,
     act: (cluster, n) =>
@@ -117,16 +100,21 @@ const ACTIONS = {
   },
   job: {
     everyMs: 30 * SECOND_MS,
-    act: (cluster, n) => cluster.apply(job(`import-${n}`, 2)),
+    act: async (cluster, n) => {
+      await cluster.apply(job(`import-${n}`));
+      await cluster.ready(`job/import-${n}`, READY);
+    },
   },
   namespace: {
     everyMs: 60 * SECOND_MS,
     act: async (cluster, n) => {
       const namespace = `preview-${n}`;
-      await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
-      await cluster.apply(deployment("app", 1), { namespace });
+      await cluster.namespaces.create({ metadata: { name: namespace, labels: { preview: "" } } });
+      await cluster.apply(webApp("app", 1), { namespace });
       await cluster.ready("deployment/app", { namespace, ...READY });
-      await cluster.namespaces.delete(namespace);
+      // A fault may have interrupted an earlier round.
+      for (const { metadata } of await cluster.namespaces.list({ labelSelector: "preview" }))
+        if (!metadata.deletionTimestamp) await cluster.namespaces.delete(metadata.name ?? "");
     },
   },
   "custom resource": {
@@ -137,7 +125,7 @@ const ACTIONS = {
       await cluster.apply({ apiVersion, kind, metadata: { name }, spec: { size: n } });
     },
   },
-  watch: {
+  informer: {
     everyMs: 15 * SECOND_MS,
     act: async (cluster) => {
       const pods = await cluster.pods.informer();
@@ -146,56 +134,38 @@ const ACTIONS = {
     },
   },
   read: {
-    everyMs: 2 * SECOND_MS,
+    everyMs: 10 * SECOND_MS,
     act: (cluster) =>
       Promise.all([cluster.pods.list(), cluster.events.list(), cluster.deployments.get("web")]),
   },
-  logs: { everyMs: 10 * SECOND_MS, act: (cluster) => cluster.logs("deployment/steady") },
+  logs: { everyMs: 10 * SECOND_MS, act: (cluster) => cluster.logs("daemonset/holder") },
+  ingress: { everyMs: SECOND_MS, act: () => fetchText(`http://${addressOf("a")}:10080/`) },
 };
 
 /**
- * Repeats all actions until the signal aborts. A round that takes longer than its interval delays
- * the next one.
- * @param {ClusterClient} cluster
- * @param {{ signal: AbortSignal, onFailure: (action: string, error: unknown) => void }} options
- * @returns {Promise<number>} number of finished actions
+ * @param {import("./cluster.mjs").Cluster} cluster
+ * @param {import("./action-loops.mjs").ActionLoops} loops
  */
-export async function churn(cluster, { signal, onFailure }) {
-  await cluster.apply(SETUP);
-  await Promise.all(["web", "steady"].map((name) => cluster.ready(`deployment/${name}`, READY)));
-  let done = 0;
-  /** @param {string} name @param {typeof ACTIONS[string]} action */
-  const repeat = async (name, { everyMs, act }) => {
-    for (let n = 1; !signal.aborted; n++) {
-      const begunMs = performance.now();
-      try {
-        await act(cluster, n);
-        done++;
-      } catch (error) {
-        if (!signal.aborted) onFailure(name, error);
-      }
-      await pause(begunMs + everyMs - performance.now(), signal);
-    }
-  };
-  await Promise.all(Object.entries(ACTIONS).map(([name, action]) => repeat(name, action)));
-  return done;
+export async function startChurn(cluster, loops) {
+  await cluster.client().apply(SETUP);
+  for (const [name, { everyMs, act }] of Object.entries(ACTIONS))
+    loops.start(name, everyMs, (round) => act(cluster.client(), round));
+  loops.start("rollout", 60 * SECOND_MS, () => rollOut(cluster, "web"));
+  loops.start("backup", 60 * SECOND_MS, () => readNextBackup(`${cluster.dataDir("a")}/backups`));
+}
+
+/** @param {string} folder */
+async function readNextBackup(folder) {
+  const sinceMs = Date.now();
+  const { name } = await waitUntil("a scheduled backup", async () => {
+    const [newest] = backupsOf("a", readdirSync(folder));
+    assert(newest && newest.atMs > sinceMs, `${folder} has no new backup`);
+    return newest;
+  });
+  await readArchive(`${folder}/${name}`);
 }
 
 /** Text that differs in each round. @param {number} n @param {number} bytes */
 function text(n, bytes) {
   return `${n} `.repeat(Math.ceil(bytes / `${n} `.length)).slice(0, bytes);
-}
-
-/** @param {number} ms @param {AbortSignal} signal @returns {Promise<void>} */
-function pause(ms, signal) {
-  return new Promise((resolve) => {
-    if (signal.aborted) return resolve();
-    const end = () => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = setTimeout(end, Math.max(0, ms));
-    signal.addEventListener("abort", end);
-  });
 }

@@ -6,16 +6,6 @@ import { join } from "node:path";
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** Growth that is always allowed, by unit. */
-const ROOM = { MiB: 24, files: 40, processes: 8 };
-
-/** @param {string} name ends with the unit, for example `apiserver memory MiB` */
-export function headroomOf(name) {
-  const unit = Object.entries(ROOM).find(([unit]) => name.endsWith(unit));
-  if (!unit) throw new Error(`"${name}" has no unit: expected ${Object.keys(ROOM).join(", ")}`);
-  return unit[1];
-}
-
 /**
  * Measures the process, all processes below it, and the cluster's folder.
  * @param {number} pid @param {string} dataDir
@@ -68,7 +58,7 @@ function descendantsOf(pid) {
 }
 
 /** @param {string} path @returns {number} 0 if the file was removed meanwhile */
-function bytesIn(path) {
+export function bytesIn(path) {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (!stat?.isDirectory()) return stat?.isFile() ? stat.blocks * 512 : 0;
   return entries(path).reduce((sum, name) => sum + bytesIn(join(path, name)), 0);
@@ -78,7 +68,7 @@ function bytesIn(path) {
  * Returns the names in a folder, or an empty list if the folder was removed meanwhile.
  * @param {string} folder
  */
-function entries(folder) {
+export function entries(folder) {
   try {
     return readdirSync(folder);
   } catch (error) {
@@ -87,7 +77,7 @@ function entries(folder) {
 }
 
 /** @param {string} path @returns {string | undefined} undefined if it was removed meanwhile */
-function read(path) {
+export function read(path) {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
