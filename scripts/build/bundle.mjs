@@ -5,7 +5,9 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { copyDeclarations } from "./bundle/copy-declarations.mjs";
-import { licencesOf } from "./bundle/licences.mjs";
+import { findLibraries, formatLicences } from "./bundle/libraries.mjs";
+import { formatSbom, packageSbom } from "./bundle/sbom.mjs";
+import { commitOf } from "./stamp-commit.mjs";
 import { build, install, root } from "../lib/prepare.mjs";
 
 if (!isInstallInClone()) {
@@ -22,7 +24,11 @@ if (!isInstallInClone()) {
   const programs = await bundlePrograms({ root, folder, external });
   const entries = Object.values(exports).map(({ types }) => types.replace("./dist/types/", ""));
   copyDeclarations({ root, folder: `${folder}/types`, entries });
-  writeFileSync(`${folder}/LICENCES.txt`, licencesOf(root, [...programs, ...page]));
+  const libraries = findLibraries(root, [...programs, ...page]);
+  writeFileSync(`${folder}/LICENCES.txt`, formatLicences(libraries));
+  const { packages } = JSON.parse(readFileSync(`${root}package-lock.json`, "utf8"));
+  const sbom = packageSbom(packages, libraries, commitOf(root));
+  writeFileSync(`${folder}/sbom.cdx.json`, formatSbom(sbom));
 }
 
 /**

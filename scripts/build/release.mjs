@@ -1,12 +1,14 @@
 // @ts-check
-/** `npm run release`: makes the archive for machines without Node (docs/operate/install.md). */
-import { spawnSync } from "node:child_process";
-import { statSync } from "node:fs";
+/** `npm run release`: makes the package, and the archive for machines without Node (docs/operate/install.md). */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { readCommandLine } from "../lib/command-line.mjs";
-import { build, install, root } from "../lib/prepare.mjs";
+import { root } from "../lib/prepare.mjs";
+import { archiveSbom, formatSbom } from "./bundle/sbom.mjs";
 
-const HELP = `Makes sagong-VERSION-linux-ARCH.tar.gz with Node inside, SHA256SUMS and install.sh.
+const HELP = `Makes the package sagong-VERSION.tgz, sagong-VERSION-linux-ARCH.tar.gz with Node inside,
+an SBOM for each, SHA256SUMS and install.sh.
 
   npm run release -- [flags]
 
@@ -23,26 +25,31 @@ const { flags } = readCommandLine(HELP, {
 });
 
 try {
-  if (!flags["no-build"]) bundle();
-  const { inspectNode } = await import("../../packages/orchestrator/dist/archive/inspect-node.js");
-  const { writeArchive } =
-    await import("../../packages/orchestrator/dist/archive/write-archive.js");
+  if (!flags["no-build"])
+    execFileSync(process.execPath, [`${root}scripts/build/bundle.mjs`], { stdio: "inherit" });
+  const { inspectNode, programFiles, writeArchive } =
+    await import("../../packages/orchestrator/dist/archive/index.js");
   const node = inspectNode(flags.node, flags["node-licence"]);
+  const folder = resolve(flags.out);
+  mkdirSync(folder, { recursive: true });
+  const pack = ["pack", "--ignore-scripts", "--pack-destination", folder];
+  execFileSync("npm", pack, { cwd: root, stdio: "pipe" });
+
   const program = { packageDir: root, codeDir: `${root}dist`, entry: "program.js" };
-  const archive = await writeArchive({ node, program, folder: resolve(flags.out) });
+  const sbom = JSON.parse(readFileSync(`${root}dist/sbom.cdx.json`, "utf8"));
+  const files = [...programFiles({ ...program, arch: node.arch }).keys()];
+  const stem = `${folder}/sagong-${sbom.metadata.component.version}`;
+  writeFileSync(`${stem}.cdx.json`, formatSbom(sbom));
+  writeFileSync(
+    `${stem}-linux-${node.arch}.cdx.json`,
+    formatSbom(archiveSbom(sbom, files, node.version)),
+  );
+
+  const archive = await writeArchive({ node, program, folder });
   const megabytes = (statSync(archive).size / 1e6).toFixed(1);
   console.log(`${archive}: ${megabytes} MB, with Node ${node.version}`);
   console.log("To install it, copy it with SHA256SUMS and install.sh, and run: sh install.sh");
 } catch (error) {
   console.error(`release: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
-}
-
-function bundle() {
-  install();
-  build(["packages/cli"]);
-  const { status } = spawnSync(process.execPath, [`${root}scripts/build/bundle.mjs`], {
-    stdio: "inherit",
-  });
-  if (status !== 0) throw new Error("Cannot bundle the package");
 }

@@ -9,7 +9,7 @@ const HELP = `npm run verify -- repetitions
   Runs what the long suites leave out, because it repeats their checks: the scenarios with each
   version of kubectl, ten kills of a leader, three members that follow an etcd, more seeds of the
   API server's rebuilds, each Compose project both with and without root, rolling upgrades from
-  each release, and each way to install the package. Needs \`npm run tools\`.`;
+  each release, and the package under each test runner. Needs \`npm run tools\`.`;
 
 const FILES = [
   "test/package/package.test.ts",

@@ -1,13 +1,14 @@
 /**
  * The package `sagong` for a user without a clone: its content, and a deployment that runs from an
- * empty folder. The package is installed from a tarball and from a git URL, and leaves no files
- * elsewhere.
+ * empty folder. The package leaves no files elsewhere. `npm run verify -- artifacts` also installs it
+ * from a git URL.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { checkDependencies } from "./support/artifact-checks.js";
 import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { findScriptLoadDifferences } from "./support/differences-as-scripts.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
@@ -24,7 +25,7 @@ const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
 /** Shipped files: the program, its chunks, the console, data, install scripts, types, licences. */
 const SHIPPED =
-  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|LICENCES\.txt))$/;
+  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
 /** Catches files and libraries that get into the package by accident. It has 3.3 MB. */
 const PACKED_BYTES_MAX = 3_400_000;
 /** Packing compiles and bundles, while other tests run. */
@@ -89,7 +90,8 @@ describe("npm pack", () => {
   it("contains no code of build or test libraries", () => {
     const text = readFileSync(join(root, "dist/LICENCES.txt"), "utf8");
     const inside = [...text.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name = ""]) => name);
-    expect(inside).toEqual(expect.arrayContaining(["yaml", "ajv"]));
+    expect(inside).toEqual(expect.arrayContaining(["yaml", "ajv", "@dagrejs/graphlib"]));
+    expect(text).toContain("Copyright (c) Microsoft"); // Only a comment of xterm has this line.
     const { devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
     expect(inside.filter((name) => name in devDependencies)).toEqual([]);
   });
@@ -100,6 +102,7 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
     const user = new FreshInstall();
     try {
       await user.install(join(folder, packed.filename));
+      checkDependencies(user.project, join(root, "dist/sbom.cdx.json"));
       await runDeployment(user);
       await compile(user);
     } finally {
@@ -122,20 +125,6 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
       }
     },
   );
-
-  it.runIf(REPEATS_ALL)("from a git URL: runs a deployment", async () => {
-    const clone = mkdtempSync(join(folder, "clone-"));
-    // npm would pack and copy the whole history.
-    const words = ["clone", "--quiet", "--bare", "--depth=1", `file://${root}`, clone];
-    expect((await run("git", words)).code).toBe(0);
-    const user = new FreshInstall();
-    try {
-      await user.install(`git+file://${clone}`);
-      await runDeployment(user);
-    } finally {
-      user.remove();
-    }
-  });
 });
 
 describe.skipIf(!hasBareRoots())("npm run release", () => {
@@ -150,7 +139,10 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
     expect(readdirSync(out).toSorted()).toEqual([
       "SHA256SUMS",
       "install.sh",
+      `sagong-${SAGONG_VERSION}-linux-${process.arch}.cdx.json`,
       `sagong-${SAGONG_VERSION}-linux-${process.arch}.tar.gz`,
+      `sagong-${SAGONG_VERSION}.cdx.json`,
+      `sagong-${SAGONG_VERSION}.tgz`,
     ]);
     const { code, stdout, stderr } = await machine.run(
       `sh /release/install.sh

@@ -8,7 +8,7 @@ import { resolve } from "node:path";
 import { rolldown } from "rolldown";
 import { withSharedShapesAsPrinted } from "../shared-shapes.mjs";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
-import { packageOf } from "./licences.mjs";
+import { packageOf } from "./libraries.mjs";
 import { mergeChunks } from "./merge-chunks.mjs";
 
 /** Entry → its source file. */

@@ -123,7 +123,7 @@ function usedFiles(folder: string, arch?: string, below: string = "."): readonly
 }
 
 /** The path itself, and all folders above it. */
-function ancestors(
+export function ancestors(
   path: string,
   parentOf: (path: string) => string = (one) => posix.dirname(one),
 ): readonly string[] {

@@ -8,30 +8,28 @@
  *   package.json, bin, dist        the package `sagong`, with LICENSE and dist/LICENCES.txt
  *   node_modules                   its dependencies, each with its licence
  *   install.sh                     for `--remove`
+ *
+ * The same files give the same bytes: order, modes, owners and times are fixed.
  */
-import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
-  chmodSync,
   createWriteStream,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
+import { join, posix } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { constants, createGzip } from "node:zlib";
 import { SAGONG_VERSION } from "@sagong/base";
-import { waitForExit } from "@sagong/base/terminal";
+import { TAR_END, tarHeader, tarPadding } from "@sagong/node/images";
 import type { ArchiveNode } from "./inspect-node.js";
-import { copyFiles, programFiles, type ProgramLocation } from "./program-files.js";
+import { ancestors, programFiles, type ProgramLocation } from "./program-files.js";
 
 export interface ArchiveOptions {
   readonly node: ArchiveNode;
@@ -49,11 +47,13 @@ export const NODE_PACKAGES_FILE = "node-packages";
 const INSTALLER = new URL("../../programs/install.sh", import.meta.url);
 const LAUNCHER = new URL("../../programs/sagong.sh", import.meta.url);
 const PROGRAMS = ["sagong", "node", "install.sh"];
-const NAME_START = `sagong-${SAGONG_VERSION}-linux-`;
+const RELEASE_FILE = /^sagong-(.+?)(?:-linux-\w+)?\.(?:tar\.gz|tgz|cdx\.json)$/;
+/** The time of all files, as in npm's packages. GNU tar warns about the time 0. */
+const MTIME_SECONDS = 499_162_500;
 
 /**
- * Resolves with the path of the archive. Archives of the same version for other processors stay in
- * the folder and in its checksum file.
+ * Resolves with the path of the archive. The checksum file also lists the folder's other files of
+ * this version, such as archives for other processors.
  */
 export async function writeArchive({
   node,
@@ -61,54 +61,57 @@ export async function writeArchive({
   folder,
   isQuick = false,
 }: ArchiveOptions): Promise<string> {
-  const name = `${NAME_START}${node.arch}`;
+  const name = `sagong-${SAGONG_VERSION}-linux-${node.arch}`;
   const archive = join(folder, `${name}.tar.gz`);
+  const files = new Map<string, string | Buffer>([
+    ...programFiles({ ...program, arch: node.arch }),
+    ["bin/sagong.mjs", Buffer.from(`import "../dist/${program.entry}";\n`)],
+    ["sagong", fileURLToPath(LAUNCHER)],
+    ["install.sh", fileURLToPath(INSTALLER)],
+    ["node", node.path],
+    ["NODE-LICENSE", node.licence],
+    [NODE_PACKAGES_FILE, Buffer.from(node.packages.join("\n"))],
+  ]);
+  const licence = join(program.packageDir, "LICENSE"); // The workspaces of a clone have none.
+  if (existsSync(licence)) files.set("LICENSE", licence);
+  const level = isQuick ? constants.Z_BEST_SPEED : constants.Z_DEFAULT_COMPRESSION;
+  const unfinished = join(folder, `.${name}`);
   mkdirSync(folder, { recursive: true });
-  const staging = mkdtempSync(join(folder, ".staging-"));
   try {
-    const entry = join(staging, "sagong.mjs");
-    writeFileSync(entry, `import "../dist/${program.entry}";\n`);
-    const files = new Map([
-      ...programFiles({ ...program, arch: node.arch }),
-      ["bin/sagong.mjs", entry],
-      ["sagong", fileURLToPath(LAUNCHER)],
-      ["install.sh", fileURLToPath(INSTALLER)],
-      ["node", node.path],
-      ["NODE-LICENSE", node.licence],
-    ]);
-    const licence = join(program.packageDir, "LICENSE"); // The workspaces of a clone have none.
-    if (existsSync(licence)) files.set("LICENSE", licence);
-    copyFiles(files, join(staging, name));
-    writeFileSync(join(staging, name, NODE_PACKAGES_FILE), node.packages.join("\n"));
-    for (const path of PROGRAMS) chmodSync(join(staging, name, path), 0o755);
-    await pack(staging, name, isQuick ? constants.Z_BEST_SPEED : constants.Z_DEFAULT_COMPRESSION);
-    renameSync(join(staging, "archive"), archive);
+    await pipeline(packFiles(name, files), createGzip({ level }), createWriteStream(unfinished));
+    renameSync(unfinished, archive);
   } finally {
-    rmSync(staging, { recursive: true });
+    rmSync(unfinished, { force: true });
   }
   writeFileSync(join(folder, "install.sh"), readFileSync(INSTALLER), { mode: 0o755 });
   writeChecksums(folder);
   return archive;
 }
 
-/** Packs the folder `name` of `staging` into its file `archive`. */
-async function pack(staging: string, name: string, level: number): Promise<void> {
-  // GNU tar and BSD tar know these words. The variable keeps macOS' metadata out.
-  const command = 'COPYFILE_DISABLE=1 exec tar --owner=0 --group=0 --numeric-owner -cf - "$0"';
-  const tar = spawn("sh", ["-c", command, name], { cwd: staging });
-  const [code, problem] = await Promise.all([
-    waitForExit(tar),
-    text(tar.stderr),
-    pipeline(tar.stdout, createGzip({ level }), createWriteStream(join(staging, "archive"))),
-  ]);
-  if (code !== 0) throw new Error(`Cannot pack ${name}: ${problem.trim()}`);
+/** Yields a tar archive with the folder `top`. Each file is given by its content or its source path. */
+function* packFiles(top: string, files: ReadonlyMap<string, string | Buffer>): Generator<Buffer> {
+  const paths = new Set([...files.keys()].flatMap((path) => ancestors(path)));
+  for (const path of [...paths].sort()) {
+    const entry = { name: posix.join(top, path), mtimeSeconds: MTIME_SECONDS };
+    const source = files.get(path);
+    if (source === undefined) {
+      yield tarHeader({ ...entry, type: "directory", mode: 0o755 });
+      continue;
+    }
+    const content = typeof source === "string" ? readFileSync(source) : source;
+    const mode = PROGRAMS.includes(path) ? 0o755 : 0o644;
+    yield tarHeader({ ...entry, type: "file", mode, size: content.length });
+    yield content;
+    yield tarPadding(content.length);
+  }
+  yield TAR_END;
 }
 
 function writeChecksums(folder: string): void {
-  const archives = readdirSync(folder).filter(
-    (file) => file.startsWith(NAME_START) && file.endsWith(".tar.gz"),
+  const files = readdirSync(folder).filter(
+    (file) => RELEASE_FILE.exec(file)?.[1] === SAGONG_VERSION,
   );
-  const lines = [...archives.sort(), "install.sh"].map((file) => {
+  const lines = [...files.sort(), "install.sh"].map((file) => {
     const sum = createHash("sha256").update(readFileSync(join(folder, file)));
     return `${sum.digest("hex")}  ${file}\n`;
   });
