@@ -136,6 +136,17 @@ describe("planSetUp()", () => {
     });
   });
 
+  it("adds a server to servers with 0.1.0, but not to those with another version", () => {
+    const obstacles = (version: string) =>
+      plan({
+        archives: { ...archives, version: "0.2.0" },
+        cluster: existing(`version=sagong ${version} (Kubernetes 1.36.0)`),
+      }).obstacles;
+    expect(obstacles("0.1.0")).toEqual([]);
+    expect(obstacles("0.0.9")[0]).toContain("add --upgrade-servers");
+    expect(obstacles("0.3.0")[0]).toContain("install 0.3.0 here");
+  });
+
   it("resumes --secure with the stopped server, and skips the finished one", () => {
     const states = [`${SECURED}\npid=1`, "pid=1", SECURED];
     const members = cluster(3).nodes.map((node, at) => ({

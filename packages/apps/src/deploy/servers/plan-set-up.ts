@@ -142,6 +142,7 @@ function findVersionConflict(
   if (order > 0) return `Sagong ${own}, which is newer than ${version}; install ${own} here`;
   if (isFirstRelease && !facts.isFirstRelease)
     return `a later build of Sagong ${own} than the archive; remove --archive`;
-  if (order === 0 || isUpgraded) return undefined;
+  // This version runs beside 0.1.0. Replacing a lost server must not restart the two that remain.
+  if (order === 0 || isUpgraded || own === "0.1.0") return undefined;
   return `Sagong ${own}, and a new server would get ${version}; add --upgrade-servers`;
 }
