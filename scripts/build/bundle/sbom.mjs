@@ -8,10 +8,10 @@
 /** @typedef {Release & { dependencies?: object, optionalDependencies?: object }} Locked */
 /** @typedef {ReturnType<typeof packageSbom>} Sbom */
 
-/** The addon of classic-level contains these libraries. Their licences are in its folder `deps`. */
+/** The addon of classic-level contains these libraries. Their versions and licences are in its folder `deps`. */
 const IN_CLASSIC_LEVEL = [
   { name: "leveldb", version: "1.20", license: "BSD-3-Clause" },
-  { name: "snappy", version: "1.1.7", license: "BSD-3-Clause" },
+  { name: "snappy", version: "1.1.4", license: "BSD-3-Clause" },
 ];
 
 /**
