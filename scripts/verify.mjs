@@ -37,7 +37,6 @@ await runNamedScript("verify", {
   leaks: "whether 1,000 pods leave anything behind (Linux, root)",
   soak: "three machines under work and faults for hours: nothing is lost or grows (Debian, root)",
   "long-life": "a cluster on a fast clock renews each certificate and token (Debian, root)",
-  soak: "a cluster under everyday work for hours: nothing may grow without a bound",
   artifacts:
     "two builds of the release, and the main job from package, git URL and archive (Linux)",
   "record-release": "records the interface of a release for the compatibility tests",
