@@ -1,3 +1,7 @@
+/**
+ * One version of an object in its stored form. The version is in the metadata, where clients expect
+ * it. Also caches the object's encodings for clients. The object is decoded, packed, or both.
+ */
 import type { KubeObject } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import { decodeUtf8 } from "@sagong/base";
@@ -6,10 +10,6 @@ import type { Field, ObjectPacker, PackedObject } from "./object-packer.js";
 import { readArenaValue } from "./slab-arena.js";
 import type { StorageEntry } from "./storage.js";
 
-/**
- * One version of an object in its stored form. The version is in the metadata, where clients expect
- * it. Also caches the object's encodings for clients. The object is decoded, packed, or both.
- */
 export class CachedObject implements StorageEntry {
   readonly version: number;
   /** Size in the store. 0 if it is unknown. */

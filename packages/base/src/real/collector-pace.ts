@@ -55,6 +55,12 @@ export function controlCacheGcPace(clock: Clock): () => void {
   return controlGcPace(clock, oldGenerationBytes, cacheGrowthPercent);
 }
 
+/** The pace for an API server: that of a store while its heap is small, and then that of a cache. */
+export function controlServerGcPace(clock: Clock): () => void {
+  const percentOf = (bytes: number): number => growthPercent(bytes) || cacheGrowthPercent(bytes);
+  return controlGcPace(clock, createLiveHeapReader(), percentOf);
+}
+
 export function cacheGrowthPercent(heapBytes: number): number {
   if (heapBytes < SMALL_CACHE_BYTES) return 0;
   return Math.max(CACHE_GROWTH_PERCENT_MIN, Math.floor((10 * CACHE_GROWTH_BYTES) / heapBytes) * 10);
@@ -65,7 +71,7 @@ export function cacheGrowthPercent(heapBytes: number): number {
  * cause earlier collections, as in an API server. In a store it would cost a tenth more CPU time
  * per put.
  */
-export function createLiveHeapReader(): () => number {
+function createLiveHeapReader(): () => number {
   let [before, living] = [0, 0];
   return () => {
     const now = oldGenerationBytes();

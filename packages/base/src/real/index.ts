@@ -1,6 +1,6 @@
 export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
-export { controlCacheGcPace, controlGcPace, createLiveHeapReader } from "./collector-pace.js";
+export { controlCacheGcPace, controlGcPace, controlServerGcPace } from "./collector-pace.js";
 export { backgroundClock, realClock } from "./real-clock.js";
 export { randomSeed } from "./random-seed.js";
 export { isLogDraining, streamLogger } from "./stream-logger.js";

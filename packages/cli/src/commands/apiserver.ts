@@ -1,6 +1,6 @@
 /** `sagong apiserver`: the Kubernetes API on a Sagong or etcd store. */
 import { startApiServer } from "@sagong/apiserver";
-import { backgroundClock, controlGcPace, createLiveHeapReader } from "@sagong/base/real";
+import { backgroundClock, controlServerGcPace } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { readServerFlags } from "../apiserver/server-flags.js";
 import { runDaemon } from "../daemon/run-daemon.js";
@@ -10,7 +10,7 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
   if (typeof commandLine === "number") return commandLine;
   const { logLevel, toOptions } = commandLine;
   // All response data passes through array buffers, as in a store.
-  const stopPacing = controlGcPace(backgroundClock(), createLiveHeapReader());
+  const stopPacing = controlServerGcPace(backgroundClock());
   const code = await runDaemon(
     {
       name: "apiserver",

@@ -164,6 +164,21 @@ export const ROLLOUT_MUTANTS: readonly Mutant[] = [
     simulation: "rollout",
   },
   {
+    name: "packed-object-loses-status",
+    class: "own: stale caches",
+    mistake: "the watch cache packs an object without its status",
+    file: "packages/apiserver/src/storage/object-packer.ts",
+    edits: [
+      {
+        find: "writeJson({ metadata, ...rest })",
+        replace: "writeJson({ metadata, ...rest, status: {} })",
+      },
+    ],
+    expects: ["rollout-converges", "rollout-max-unavailable", "rollout-max-surge"],
+    hints: { seed: 5 },
+    simulation: "rollout",
+  },
+  {
     name: "expired-watch-goes-on",
     class: "own: stale caches",
     mistake: "a watch from a version that is forgotten begins with what is there now",
