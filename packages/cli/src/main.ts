@@ -47,8 +47,8 @@ setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttempt
 
 /** Time that a stopped daemon has to end by itself. */
 const LINGER_MS = 3_000;
-/** Commands whose heap consists of informers' caches. `start` runs the simulated nodes. */
-const CACHE_HOLDERS = ["controller-manager", "scheduler", "dns", "ingress", "proxy", "start"];
+/** Daemons with large caches but little work per change. `start` runs the simulated nodes. */
+const LIGHT_DAEMONS = new Set(["dns", "ingress", "proxy", "start"]);
 
 const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
@@ -87,9 +87,10 @@ if (io.isErrTerminal) {
 if (isSupervised || DAEMONS.has(name)) {
   // Call this before the command is loaded, because loading modules creates most of the startup
   // garbage.
-  if (name === "store") limitStoreHeap(backgroundClock());
+  const isLight = LIGHT_DAEMONS.has(name) && !args.includes("--single");
+  if (name === "store" || isLight) limitStoreHeap(backgroundClock());
   else limitHeapGrowth(backgroundClock());
-  if (CACHE_HOLDERS.includes(name) && !args.includes("--single"))
+  if (isLight || name === "controller-manager" || name === "scheduler")
     controlCacheGcPace(backgroundClock());
 }
 // Tables of a large cluster create much garbage, and V8 would let the heap grow to four times its need.

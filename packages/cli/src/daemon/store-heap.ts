@@ -45,7 +45,7 @@ const THIS_PROCESS: StoreProcess = {
   beginCollection: () => void Buffer.allocUnsafeSlow(V8_BUFFER_GROWTH_BYTES),
 };
 
-/** Replaces `limitHeapGrowth` in a member's process, until the returned function is called. */
+/** Replaces `limitHeapGrowth` in a member or a light daemon, until the returned function is called. */
 export function limitStoreHeap(clock: Clock, member: StoreProcess = THIS_PROCESS): () => void {
   const { cpuMicros, sizes, setFlag } = member;
   let isLoaded = false;
