@@ -61,6 +61,16 @@ export class AnswerCursor {
     return this.#next === this.#reads.length;
   }
 
+  /** Fetches what the next step needs. Returns undefined if there is nothing to wait for. */
+  readAhead(): Promise<void> | undefined {
+    const { reads } = this.#state.store;
+    return reads.readAhead(() => {
+      for (const { cursor } of this.#reads.slice(this.#next, this.#next + STEP_RANGES)) {
+        reads.attempt(() => cursor.lookUp());
+      }
+    });
+  }
+
   /** Releases the pinned revisions. Needed only if the reader stops before the end. */
   close(): void {
     for (const { cursor } of this.#reads) cursor.close();

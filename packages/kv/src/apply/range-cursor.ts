@@ -88,6 +88,8 @@ export class RangeCursor {
   readonly #isFiltered: boolean;
   /** Set only if the answer is not in key order. Cleared when the last pair has been added. */
   #sorter: KeySorter | undefined;
+  /** The keys that have left the sorter, and wait for a dry run. */
+  #sorted: string[] | undefined;
   /** Maximum number of pairs in the answer, and maximum number of candidate keys. */
   readonly #limit: number;
   readonly #fetch: number;
@@ -162,6 +164,34 @@ export class RangeCursor {
     if (isDone) this.close();
     else this.pin();
     return isDone;
+  }
+
+  /** Fetches what the next step needs. Returns undefined if there is nothing to wait for. */
+  readAhead(): Promise<void> | undefined {
+    return this.#store.reads.readAhead(() => this.lookUp());
+  }
+
+  /** The dry run of `step` (mvcc/disk-reads.ts). */
+  lookUp(): void {
+    const { index, log, reads } = this.#store;
+    const { keysOnly, sortTarget } = this.#request;
+    const bytesMax = reads.wantedBytes + STEP_BYTES;
+    for (const key of this.#sorted ?? []) {
+      if (reads.wantedBytes >= bytesMax) return;
+      const entry = index.findExisting(key, this.#upTo);
+      if (entry && !keysOnly) log.want(entry);
+    }
+    if (this.#next === undefined || this.#hasEnough) return;
+    const needsValues = this.#sorter ? sortTarget === SortTarget.VALUE : !keysOnly;
+    const endsAtLimit = this.#knownCount !== undefined && !this.#isFiltered;
+    let pairs = this.#sorter ? this.#fetch - this.#count : this.#limit - this.#taken;
+    let keys = 0;
+    index.forEach({ start: this.#next, end: this.#range.end }, this.#upTo, (_key, entry) => {
+      if (keys++ === STEP_KEYS || reads.wantedBytes >= bytesMax) return true;
+      if (!entry || entry.version === 0 || !this.#matches(entry)) return false;
+      if (pairs-- > 0 && needsValues) log.want(entry);
+      return endsAtLimit && pairs <= 0;
+    });
   }
 
   /**
@@ -249,8 +279,12 @@ export class RangeCursor {
     if (entry && this.#count++ < this.#fetch) this.#filterAndCollect(entry);
   }
 
+  #matches(entry: IndexEntry): boolean {
+    return !this.#isFiltered || matchesFilters(this.#request, withoutValue(entry));
+  }
+
   #filterAndCollect(entry: IndexEntry): void {
-    if (this.#isFiltered && !matchesFilters(this.#request, withoutValue(entry))) return;
+    if (!this.#matches(entry)) return;
     this.#matching++;
     if (this.#sorter) this.#sorter.add(entry.key, this.#rankAt(entry));
     else if (this.#taken < this.#limit) this.#take(entry);
@@ -272,17 +306,24 @@ export class RangeCursor {
   }
 
   #takeSorted(sorter: KeySorter): void {
+    const sorted = (this.#sorted ??= []);
+    while (sorted.length > 0 && this.#tryCountKey()) this.#takeKey(sorted.shift() as string); // It has a key.
     while (this.#tryCountKey()) {
       if (sorter.sortOne()) continue;
       const key = sorter.takeFirst();
       if (key === undefined) {
-        this.#sorter = undefined;
+        if (sorted.length === 0) this.#sorter = undefined;
         return;
       }
-      const entry = this.#store.index.findExisting(key, this.#upTo);
-      assert(entry !== undefined, "A key of a pinned revision has left the index");
-      this.#take(entry);
+      if (sorted.length > 0 || this.#store.reads.isSlow) sorted.push(key);
+      else this.#takeKey(key);
     }
+  }
+
+  #takeKey(key: string): void {
+    const entry = this.#store.index.findExisting(key, this.#upTo);
+    assert(entry !== undefined, "A key of a pinned revision has left the index");
+    this.#take(entry);
   }
 
   #take(entry: IndexEntry): void {

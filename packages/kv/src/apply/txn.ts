@@ -114,7 +114,7 @@ export function isSerializableTxn({ success, failure }: TxnRequest): boolean {
   );
 }
 
-function compareKey(store: MvccStore, compare: Compare, revision: number): boolean {
+export function compareKey(store: MvccStore, compare: Compare, revision: number): boolean {
   const entry = store.index.findExisting(toBinaryString(compare.key), endOf(revision));
   return evaluateCompareOn(store, compare, entry);
 }

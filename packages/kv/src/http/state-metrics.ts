@@ -9,7 +9,7 @@ import type { HeapUse } from "../upkeep/heap-use.js";
 interface StateReadings {
   readonly store: Pick<
     MvccStore,
-    "revision" | "compactRevision" | "index" | "operations" | "pinCount"
+    "revision" | "compactRevision" | "index" | "operations" | "pinCount" | "reads"
   >;
   readonly lessor: Pick<Lessor, "renewals">;
   readonly auth: Pick<AuthStore, "revision">;
@@ -102,6 +102,18 @@ export function registerStateMetrics(registry: MetricsRegistry, readings: StateR
     registry.read({ name: `etcd_${name}`, help, kind: "gauge" }, value);
   }
   registerHeapMetrics(registry, readings.heap);
+  registerReadMetrics(registry, store.reads);
+}
+
+function registerReadMetrics(registry: MetricsRegistry, { counts }: MvccStore["reads"]): void {
+  const counters: readonly Row[] = [
+    ["blocking_reads", "Pages and blocks read on the main thread.", () => counts.blocking],
+    ["reads_ahead", "Pages and blocks read ahead on other threads.", () => counts.ahead],
+    ["failed_reads_ahead", "Reads ahead of removed or unreadable data.", () => counts.failed],
+  ];
+  for (const [name, help, value] of counters) {
+    registry.read({ name: `sagong_store_${name}_total`, help, kind: "counter" }, value);
+  }
 }
 
 /** etcd has no such limit, so these metrics have our own names. */

@@ -13,6 +13,7 @@ import { AnswerCursor } from "../apply/answer-cursor.js";
 import type { Applier } from "../apply/applier.js";
 import type { ChunkPool } from "../apply/chunk-pool.js";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
+import { lookUpRange, lookUpTxn } from "../apply/look-ups.js";
 import { isLargeDeletion, isLargeTxn } from "../apply/postponed-reads.js";
 import { openRange, type ReadableState } from "../apply/range-cursor.js";
 import { joinTxn, splitTxn } from "../apply/split-txn.js";
@@ -56,7 +57,7 @@ import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
 import { streamRange, validateRangeStream } from "./range-stream.js";
-import { readInSlices, whenReadable } from "./read-in-slices.js";
+import { readInSlices, whenFetched, whenReadable } from "./read-in-slices.js";
 import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
@@ -130,30 +131,42 @@ export class KvRequests implements KvApi {
   }
 
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
-    const { applier, maxTxnOps } = this.#parts;
-    validateTxn(request, maxTxnOps);
+    validateTxn(request, this.#parts.maxTxnOps);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeForTxn(request);
     if (isReadOnlyTxn(request)) {
       const read = (): TxnAnswer | Promise<TxnAnswer> =>
-        whenReadable(this.#parts, () => {
-          const { auth, authenticator, authorization } = this.#parts.access;
-          if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
-          const header = this.#parts.header();
-          return readInSlices<TxnResponse, TxnAnswer>(this.#parts, {
-            steps: applier.keys.evaluateReadOnly(request, { hidden }),
-            signal: caller?.signal,
-            answer: (evaluated) => {
-              const response = { ...evaluated, header };
-              return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
-            },
-          });
-        });
+        whenReadable(this.#parts, () => this.#readTxn(request, hidden, caller));
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
     checkLeasesFit(request, this.#parts);
     const deletions = rangeDeletionsIn(request);
     if (deletions.length === 0) return this.#writeTxn(request, hidden, caller);
     return this.#whenDeletable(deletions, () => this.#writeTxn(request, hidden, caller));
+  }
+
+  #readTxn(
+    request: TxnRequest,
+    hidden: KeyRange | undefined,
+    caller: Caller | undefined,
+  ): TxnAnswer | Promise<TxnAnswer> {
+    const { store, applier } = this.#parts;
+    const checkAccess = (): void => {
+      const { auth, authenticator, authorization } = this.#parts.access;
+      if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
+    };
+    checkAccess();
+    const lookUp = (): void => lookUpTxn(store, request);
+    return whenFetched(this.#parts, { lookUp, checkAccess }, () => {
+      const header = this.#parts.header();
+      return readInSlices<TxnResponse, TxnAnswer>(this.#parts, {
+        steps: applier.keys.evaluateReadOnly(request, { hidden }),
+        signal: caller?.signal,
+        answer: (evaluated) => {
+          const response = { ...evaluated, header };
+          return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
+        },
+      });
+    });
   }
 
   #whenDeletable<T>(
@@ -231,7 +244,8 @@ export class KvRequests implements KvApi {
     const { store, chunks } = this.#parts;
     const cursor = new AnswerCursor(this.#parts, response, chunks);
     try {
-      if (!this.#parts.replacement() && cursor.step()) return cursor.finish();
+      const mayRead = !this.#parts.replacement() && !store.reads.isSlow;
+      if (mayRead && cursor.step()) return cursor.finish();
     } catch (error) {
       cursor.close();
       throw error;
@@ -276,7 +290,9 @@ export class KvRequests implements KvApi {
     const recordDuration = (isSuccess: boolean): void =>
       metrics.onRange(isSuccess, (clock.monotonicMs() - startedMs) / 1_000);
     try {
-      const answer = this.#rangeNow(request, hidden, caller);
+      const answer = this.#parts.store.reads.isSlow
+        ? this.#rangeAfterFetch(request, hidden, caller)
+        : this.#rangeNow(request, hidden, caller);
       // The caller gets the error from `answer` itself.
       if (answer instanceof Promise)
         answer.then(
@@ -289,6 +305,18 @@ export class KvRequests implements KvApi {
       recordDuration(false);
       throw error;
     }
+  }
+
+  #rangeAfterFetch(
+    request: RangeRequest,
+    hidden: KeyRange | undefined,
+    caller: Caller | undefined,
+  ): RangeAnswer | Promise<RangeAnswer> {
+    const lookUp = (): void => lookUpRange(this.#parts.store, request, hidden);
+    const checkAccess = (): void => this.#checkRead(request, request.revision, caller);
+    return whenFetched(this.#parts, { lookUp, checkAccess }, () =>
+      this.#rangeNow(request, hidden, caller),
+    );
   }
 
   #rangeNow(

@@ -6,6 +6,7 @@ it("finishRange() closes the cursor and runs no further step when the client has
   const calls: string[] = [];
   const cursor = {
     byteLength: 0,
+    readAhead: () => undefined,
     step: () => {
       if (calls.push("step") === 2) client.abort(new Error("cancelled"));
       return false;

@@ -28,12 +28,14 @@ const TURN_MS = 2;
 
 /** Resolves after the cursor's last step. Rejects if a step fails or a limit is exceeded. */
 export async function finishRange(
-  cursor: Pick<RangeCursor, "step" | "close" | "byteLength">,
+  cursor: Pick<RangeCursor, "readAhead" | "step" | "close" | "byteLength">,
   { clock, defer, replacement }: LargeRangeDependencies,
   { signal, bytesMax }: ReadLimits,
 ): Promise<void> {
   try {
+    let fetched = cursor.readAhead();
     for (let isDone = false; !isDone;) {
+      if (fetched) await fetched;
       await new Promise<void>((resolve) => defer(resolve));
       await replacement();
       signal?.throwIfAborted();
@@ -41,7 +43,8 @@ export async function finishRange(
       do {
         isDone = cursor.step();
         if (cursor.byteLength > bytesMax) throw tooLargeError(bytesMax);
-      } while (!isDone && clock.monotonicMs() < endMs);
+        fetched = isDone ? undefined : cursor.readAhead();
+      } while (!isDone && !fetched && clock.monotonicMs() < endMs);
     }
   } finally {
     cursor.close();

@@ -248,7 +248,7 @@ async function startRaft(
       transport,
       stateMachine: state.refillable,
       snapshotBytes: () => state.store.log.bytes,
-      stateWriteMs: () => state.medium.writingMs,
+      stateWriteMs: () => Math.max(state.medium.writingMs, state.store.reads.stalledMs),
       isStateBackedUp: () => state.medium.backlogBytes > BACKLOG_BYTES_MAX,
       isRemoved: (id) => state.membership.isRemoved(id),
       mayLeave: (id) => state.membership.mayLeave(id),

@@ -57,6 +57,11 @@ export function openBackground(context: MemberContext): BackgroundTasks {
     },
     onError: onFatal,
   });
+  const wakeReaders = (): void => {
+    if (watchable.hasUnsynced) catchUp.wake();
+    if (store.wantsCleanUp) compaction.wake();
+  };
+  store.reads.onGateOpened = wakeReaders;
   let expiry: Timer;
   const expire = (): void => {
     watchable.expireRecent();
@@ -67,8 +72,7 @@ export function openBackground(context: MemberContext): BackgroundTasks {
     compaction,
     catchUp,
     onApplied: () => {
-      if (watchable.hasUnsynced) catchUp.wake();
-      if (store.wantsCleanUp) compaction.wake();
+      wakeReaders();
       wakeMerges();
     },
     close: () => {

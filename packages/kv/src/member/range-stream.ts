@@ -68,7 +68,12 @@ export async function* streamRange(
     const step = (): boolean => (isDone = cursor.step()) || writer.byteLength >= endBytes;
     if (upTo.main < store.compactRevision) throw new StoreError("compacted");
     cursor.pin();
-    const steps = { step, close: () => cursor.close(), byteLength: 0 };
+    const steps = {
+      step,
+      readAhead: () => cursor.readAhead(),
+      close: () => cursor.close(),
+      byteLength: 0,
+    };
     await finishRange(steps, parts, { signal, bytesMax: Infinity });
   };
   for (let takenBytes = 0; ;) {

@@ -40,6 +40,25 @@ async function readInLaterTurns<Result, Answer>(
   }
 }
 
+/**
+ * Reads once the data for `lookUp` is in memory. After a wait, it checks the access again and reads
+ * the state of that later moment. That state is as linearizable as the earlier one.
+ */
+export function whenFetched<T>(
+  parts: ReadableState & LargeRangeDependencies,
+  { lookUp, checkAccess }: { readonly lookUp: () => void; readonly checkAccess: () => void },
+  read: () => T | Promise<T>,
+): T | Promise<T> {
+  const fetched = parts.store.reads.readAhead(lookUp);
+  if (!fetched) return read();
+  return fetched.then(() =>
+    whenReadable(parts, () => {
+      checkAccess();
+      return read();
+    }),
+  );
+}
+
 /** Reads immediately, except while a snapshot replaces the database. */
 export function whenReadable<T>(
   parts: Pick<LargeRangeDependencies, "replacement">,

@@ -45,6 +45,8 @@ interface DyingVersions {
 interface BlockAndDead {
   readonly entry: BlockEntry;
   readonly dead: Revisions;
+  /** The block, if it has been read already. */
+  readonly block?: VersionBlock | undefined;
 }
 
 export class BlockCleaner {
@@ -109,8 +111,37 @@ export class BlockCleaner {
     }
   }
 
+  /** The dry run of `sweep`. */
+  lookUp(versionsMax: number): void {
+    const log = this.#log;
+    const { dying = [], places = [] } = this.#sweep ?? {};
+    const blocks = dying.slice(-Math.ceil(versionsMax / BLOCK_COST));
+    for (const { first } of blocks) {
+      log.reads.attempt(() => {
+        const entry = this.#directory.find(first);
+        if (entry) log.wantDeadList(entry);
+        if (entry && entry.count > 1) log.wantBlock(entry);
+      });
+    }
+    if (blocks.length > 0) return;
+    let cost = 0;
+    for (const place of places.slice(-versionsMax).toReversed()) {
+      const { run, isWorth } = this.#findSmallBlocks(place);
+      for (const entry of isWorth ? run : []) {
+        log.wantDeadList(entry);
+        log.wantBlock(entry);
+      }
+      cost += run.length;
+      if (cost >= versionsMax + RUN_BLOCKS_MAX) return;
+    }
+  }
+
   #continueSweep(versionsMax: number): boolean {
+    const isNew = !this.#sweep;
     const { dying, places } = (this.#sweep ??= this.#planSweep());
+    // Each of the two lists needs a dry run first.
+    const { isSlow } = this.#log.reads;
+    if (isSlow && isNew) return false;
     for (let cost = 0; cost < versionsMax;) {
       const [block, place] = [dying.at(-1), places.at(-1)];
       if (block) cost += this.#recordDead(block);
@@ -122,6 +153,7 @@ export class BlockCleaner {
       // Work is taken off its list only after it has succeeded (C1).
       if (block) dying.pop();
       else places.pop();
+      if (isSlow && block && dying.length === 0) break;
     }
     return false;
   }
@@ -143,13 +175,15 @@ export class BlockCleaner {
   #recordDead({ first, revisions }: DyingVersions): number {
     const entry = this.#directory.find(first);
     assert(entry !== undefined, "A block with dying versions has left the directory");
-    const dying = this.#presentIn(entry, revisions);
+    // A block with one version may be very large, and its entry tells enough.
+    const block = entry.count > 1 ? this.#blockOf(entry) : undefined;
+    const dying = this.#presentIn({ entry, block }, revisions);
     const dead = mergeRevisions(this.#log.deadRevisionsOf(entry), dying);
     const count = dead.length / 2;
     if (count === entry.dead) return BLOCK_COST;
     let cost = BLOCK_COST;
     const hasRoom = count === entry.count || this.#mayCopy;
-    if (2 * count > entry.count && hasRoom) cost += this.#rewrite([{ entry, dead }]);
+    if (2 * count > entry.count && hasRoom) cost += this.#rewrite([{ entry, dead, block }]);
     else {
       const list = encodeDeadList(first, dead);
       const listChecksum = deadListChecksum(list);
@@ -162,10 +196,8 @@ export class BlockCleaner {
   }
 
   /** An earlier sweep may have removed some of the versions, before a restart interrupted it. */
-  #presentIn(entry: BlockEntry, revisions: Revisions): Revisions {
-    const { first, count } = entry;
-    // A block with one version may be very large, and its entry tells enough.
-    const block = count > 1 ? this.#blockOf(entry) : undefined;
+  #presentIn({ entry, block }: Omit<BlockAndDead, "dead">, revisions: Revisions): Revisions {
+    const { first } = entry;
     const present: number[] = [];
     for (let i = 0; i < revisions.length; i += 2) {
       const [main, sub] = [revisions[i] as number, revisions[i + 1] as number]; // The list has pairs.
@@ -179,10 +211,16 @@ export class BlockCleaner {
 
   /** Merges the small blocks at a place, if that is worthwhile. Returns the cost. */
   #mergeAround(place: Revision): number {
+    const { run, isWorth } = this.#findSmallBlocks(place);
+    if (!isWorth) return Math.max(1, run.length);
+    return this.#rewrite(run.map((one) => ({ entry: one, dead: this.#log.deadRevisionsOf(one) })));
+  }
+
+  #findSmallBlocks(place: Revision): { readonly run: BlockEntry[]; readonly isWorth: boolean } {
     const directory = this.#directory;
     const at = directory.find(place);
     let start = at && isSmall(at) ? at : directory.after(place);
-    if (!start || !isSmall(start)) return 1;
+    if (!start || !isSmall(start)) return { run: [], isWorth: false };
     for (let i = 0; i < RUN_BLOCKS_MIN; i++) {
       const before = directory.before(start);
       if (!before || !isSmall(before)) break;
@@ -197,8 +235,7 @@ export class BlockCleaner {
       entry = directory.after(entry.first);
     }
     const isWorth = run.length >= 2 && (bytes >= SMALL_BYTES || run.length >= RUN_BLOCKS_MIN);
-    if (!isWorth || !this.#mayCopy) return run.length;
-    return this.#rewrite(run.map((one) => ({ entry: one, dead: this.#log.deadRevisionsOf(one) })));
+    return { run, isWorth: isWorth && this.#mayCopy };
   }
 
   /** Replaces adjacent blocks by as few blocks as possible, with only the living versions. Returns the cost. */
@@ -225,9 +262,9 @@ export class BlockCleaner {
 
   #copyLive(blocks: readonly BlockAndDead[]): VersionBlock[] {
     const copier = new BlockCopier(this.#log.copies);
-    for (const { entry, dead } of blocks) {
+    for (const { entry, dead, block } of blocks) {
       if (dead.length === 2 * entry.count) continue;
-      const source = this.#blockOf(entry);
+      const source = block ?? this.#blockOf(entry);
       let next = 0;
       for (let i = 0; i < entry.count; i++) {
         const revision = source.revisionAt(i);

@@ -17,7 +17,8 @@ import {
 } from "./backend.js";
 import { decodeWithChecksum, sealValue } from "./checksummed-value.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { type BlockEntry, DirectoryPage, joinPages, pageOf } from "./directory-page.js";
+import { type BlockEntry, DirectoryPage, joinPages, pageOf, ROW_BYTES } from "./directory-page.js";
+import { DiskReads } from "./disk-reads.js";
 import { type CachedItem, PageCache } from "./page-cache.js";
 import {
   BEFORE_ALL,
@@ -39,6 +40,7 @@ interface Summary {
 const EMPTY_PAGE = new DirectoryPage(EMPTY_BYTES);
 
 export class BlockDirectory {
+  reads: DiskReads = new DiskReads();
   readonly #backend: Backend;
   readonly #pageBlocks: number;
   readonly #summaries: Summary[] = [{ start: BEFORE_ALL, checksum: 0, blocks: 0, blockBytes: 0 }];
@@ -206,13 +208,23 @@ export class BlockDirectory {
     if (summary.blocks === 0) return EMPTY_PAGE;
     const known = this.#cache.get(summary)?.page ?? this.#changed.get(summary);
     if (known) return known;
-    const bytes = this.#backend.get(keyInSpace(SPACE_DIRECTORY_PAGE, summary.start));
-    if (!bytes || crc32c(bytes) !== summary.checksum) {
-      throw new DamagedDatabaseError(`${pageName(summary.start)} is missing or damaged`);
-    }
-    const page = new DirectoryPage(bytes);
+    const page = this.#read(summary);
     this.#keep(summary, page);
     return page;
+  }
+
+  #read({ start, checksum, blocks }: Summary): DirectoryPage {
+    const key = keyInSpace(SPACE_DIRECTORY_PAGE, start);
+    const decode = (bytes: Uint8Array | undefined): DirectoryPage => {
+      if (bytes && crc32c(bytes) === checksum) return new DirectoryPage(bytes);
+      throw new DamagedDatabaseError(`${pageName(start)} is missing or damaged`);
+    };
+    return this.reads.take({
+      id: `directory ${start.main}.${start.sub} ${checksum}`,
+      bytes: blocks * ROW_BYTES,
+      read: () => decode(this.#backend.get(key)),
+      fetch: () => this.#backend.fetch(key).then(decode),
+    });
   }
 
   #keep(summary: Summary, page: DirectoryPage): void {

@@ -21,6 +21,18 @@ export function* changesOfKeys(
   range: KeyRange,
   from: number,
 ): Generator<Change> {
+  for (const entry of entriesOfKeys(index, range, from)) {
+    const type = changeType(entry.version);
+    yield new StoredChange(entry.key, { type, revision: entry.main }, log.locationOf(entry));
+  }
+}
+
+/** Like `changesOfKeys`, without the values. */
+export function* entriesOfKeys(
+  index: KeyIndex,
+  range: KeyRange,
+  from: number,
+): Generator<IndexEntry> {
   const keys: string[] = [];
   if (isSingleKey(range)) keys.push(range.start);
   else index.forEach(range, AFTER_ALL, (key) => void keys.push(key));
@@ -29,9 +41,7 @@ export function* changesOfKeys(
     return { next: later.next().value, later };
   });
   for (let changes = earliestOf(all); changes?.next; changes = earliestOf(all)) {
-    const entry = changes.next;
-    const type = changeType(entry.version);
-    yield new StoredChange(entry.key, { type, revision: entry.main }, log.locationOf(entry));
+    yield changes.next;
     changes.next = changes.later.next().value;
   }
 }

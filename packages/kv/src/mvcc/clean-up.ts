@@ -15,6 +15,7 @@ import { BlockCleaner } from "./block-cleaner.js";
 import type { BlockEntry } from "./directory-page.js";
 import { compareRevisions, endOf, type Revision } from "./revision.js";
 import type { StoredData } from "./stored-data.js";
+import type { VersionBlock } from "./version-block.js";
 import { VersionHead } from "./version-bytes.js";
 
 interface Walk {
@@ -61,10 +62,11 @@ export class CleanUp {
     const cleaner = this.#cleaner;
     if (!cleaner.isSweeping && !this.#walk && this.cleanedRevision < state.compactRevision) {
       this.#beginWalk(state);
+      if (this.#data.log.reads.isSlow) return 0; // The walk needs a dry run first.
     }
     const walk = this.#walk;
-    if (walk?.next && !cleaner.isSweeping && !cleaner.isFull) {
-      this.#continueWalk(walk, versionsMax);
+    if (walk && this.#isWalking) {
+      this.#continueWalk(walk, versionsMax, (entry) => this.#markSuperseded(entry, walk));
       return 0;
     }
     if (!cleaner.sweep(versionsMax)) return 0;
@@ -74,6 +76,25 @@ export class CleanUp {
     this.#data.index.runSet.markCleaned(walk.next ? walk.next.main - 1 : walk.target, removed);
     if (!walk.next) this.#endWalk();
     return removed;
+  }
+
+  /** The dry run of `step`. */
+  lookUp(versionsMax: number): void {
+    if (!this.#walk || !this.#isWalking) return this.#cleaner.lookUp(versionsMax);
+    const { log, index } = this.#data;
+    const walk = { ...this.#walk };
+    const lookUpBlock = (entry: BlockEntry): void =>
+      forEachSuperseding(log.peek(entry), walk, (key, revision) =>
+        log.reads.attempt(() => {
+          const previous = index.find(key, justBefore(revision));
+          if (previous) log.directory.find(previous);
+        }),
+      );
+    this.#continueWalk(walk, versionsMax, (entry) => log.reads.attempt(() => lookUpBlock(entry)));
+  }
+
+  get #isWalking(): boolean {
+    return this.#walk?.next !== undefined && !this.#cleaner.isSweeping && !this.#cleaner.isFull;
   }
 
   #endWalk(): void {
@@ -96,38 +117,52 @@ export class CleanUp {
     this.#walk = { target: compactRevision, next: { main: this.cleanedRevision, sub: 0 } };
   }
 
-  #continueWalk(walk: Walk, versionsMax: number): void {
+  #continueWalk(walk: Walk, versionsMax: number, visit: (entry: BlockEntry) => void): void {
     const { directory } = this.#data.log;
     for (let cost = 0; walk.next && cost < versionsMax;) {
       const from = walk.next;
       const entry = directory.find(from) ?? directory.after(from);
       const isDue = entry?.supersedes === true && entry.first.main <= walk.target;
-      if (isDue) this.#markSuperseded(entry, from, walk.target);
+      if (isDue) visit(entry);
       cost += isDue ? entry.count : SKIP_COST;
       const next = entry && directory.after(entry.first)?.first;
       walk.next = next && next.main <= walk.target ? next : undefined;
     }
   }
 
-  #markSuperseded(entry: BlockEntry, from: Revision, target: number): void {
+  #markSuperseded(entry: BlockEntry, walk: Walk): void {
     const { log, index } = this.#data;
-    const block = log.heldBlock(entry) ?? log.read(entry);
-    const head = new VersionHead(block.bytes);
-    for (let i = 0; i < block.count; i++) {
-      const revision = block.revisionAt(i);
-      const { main, sub } = revision;
-      if (main > target) return;
-      if (compareRevisions(revision, from) < 0) continue;
-      block.check(i);
-      head.read(block.startAt(i), block.endAt(i));
-      // The previous change of a created key is a deletion, which supersedes itself.
-      if (head.version === 1) continue;
-      const key = toBinaryString(block.bytes, head.keyStart, head.keyEnd);
-      const previous = index.find(key, sub > 0 ? { main, sub: sub - 1 } : endOf(main - 1));
+    const { target } = walk;
+    forEachSuperseding(log.heldBlock(entry) ?? log.read(entry), walk, (key, revision, head) => {
+      const { main } = revision;
+      const previous = index.find(key, justBefore(revision));
       if (previous && previous.main < target) this.#cleaner.markDead(previous);
       // A key that has left a lease has one entry for joining, and one for leaving.
       if (previous?.lease && previous.lease !== head.lease) this.#deadLeaseEntries += 2;
       if (head.version === 0 && main < target) this.#cleaner.markDead(revision);
-    }
+    });
   }
+}
+
+/** Visits the versions of a block that the walk has yet to pass, and that supersede another one. */
+function forEachSuperseding(
+  block: VersionBlock,
+  { next, target }: Walk,
+  visit: (key: string, revision: Revision, head: VersionHead) => void,
+): void {
+  const head = new VersionHead(block.bytes);
+  for (let i = 0; i < block.count; i++) {
+    const revision = block.revisionAt(i);
+    if (!next || revision.main > target) return;
+    if (compareRevisions(revision, next) < 0) continue;
+    block.check(i);
+    head.read(block.startAt(i), block.endAt(i));
+    // The previous change of a created key is a deletion, which supersedes itself.
+    if (head.version === 1) continue;
+    visit(toBinaryString(block.bytes, head.keyStart, head.keyEnd), revision, head);
+  }
+}
+
+function justBefore({ main, sub }: Revision): Revision {
+  return sub > 0 ? { main, sub: sub - 1 } : endOf(main - 1);
 }

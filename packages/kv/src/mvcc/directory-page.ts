@@ -21,7 +21,7 @@ export interface BlockEntry {
   readonly supersedes: boolean;
 }
 
-const ROW_BYTES = 36;
+export const ROW_BYTES = 36;
 
 export class DirectoryPage {
   readonly bytes: Uint8Array;

@@ -13,7 +13,7 @@
  * M4 a transaction may pause. The index then has changes after currentRevision, so every reader
  *    names its revision.
  */
-import { EMPTY_BYTES } from "@sagong/base";
+import { type Clock, EMPTY_BYTES } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
 import { EventType, KeyValue } from "../gen/kv.js";
 import type { Backend } from "./backend.js";
@@ -21,6 +21,7 @@ import { toBinaryString } from "./binary-string.js";
 import { type Change, changeType, StoredChange } from "./change.js";
 import { changesOfKeys } from "./changes-of-keys.js";
 import { CleanUp } from "./clean-up.js";
+import { DiskReads } from "./disk-reads.js";
 import { type HashSteps, hashStoredBlocks } from "./hash-stored-blocks.js";
 import type { JobThread } from "./job-host.js";
 import {
@@ -64,6 +65,7 @@ const KEPT_SLICES_MAX = 16;
 export class MvccStore {
   readonly operations: OperationCounts = new OperationCounts();
   readonly limits: StoreLimits;
+  readonly reads: DiskReads;
   /**
    * Whether background work may use the database. False while a snapshot replaces it, and while a
    * batch is applied only in part.
@@ -85,10 +87,16 @@ export class MvccStore {
   #changes: Change[] = [];
 
   /** The store begins empty. */
-  constructor(backend: Backend, limits: Partial<StoreLimits> = {}) {
+  constructor(
+    backend: Backend,
+    limits: Partial<StoreLimits> = {},
+    clock?: Pick<Clock, "monotonicMs">,
+  ) {
     this.#backend = backend;
     this.limits = { ...STORE_LIMITS, ...limits };
     this.#data = new StoredData(backend, this.limits);
+    this.reads = new DiskReads(this.limits, clock);
+    this.#data.readThrough(this.reads);
     this.#cleanUp = new CleanUp(this.#data, backend);
     backend.join(this.#data);
   }
@@ -123,6 +131,7 @@ export class MvccStore {
     this.#revision = revision;
     this.#compactRevision = compactRevision;
     this.#data = data;
+    data.readThrough(this.reads);
     this.#cleanUp = new CleanUp(data, this.#backend);
     this.#verification = isVerified ? undefined : new Scrub(data, revision);
     this.#backend.join(data);
@@ -235,7 +244,24 @@ export class MvccStore {
    * not exist or that revision has been compacted. Also returns undefined for a put that recreates
    * a key after the same transaction has deleted it.
    */
-  previousKvBytes({ key, revision, type }: Change): Uint8Array | undefined {
+  previousKvBytes(change: Change): Uint8Array | undefined {
+    const previous = this.#previousOf(change);
+    return previous && this.log.bytesAt(previous);
+  }
+
+  /** The dry run of `previousKvBytes`. */
+  lookUpPrevious(change: Pick<Change, "key" | "revision" | "type">): void {
+    this.reads.attempt(() => {
+      const previous = this.#previousOf(change);
+      if (previous) this.log.want(previous);
+    });
+  }
+
+  #previousOf({
+    key,
+    revision,
+    type,
+  }: Pick<Change, "key" | "revision" | "type">): IndexEntry | undefined {
     if (revision - 1 < this.#compactRevision) return undefined;
     const previous = this.index.findExisting(key, endOf(revision - 1));
     if (!previous) return undefined;
@@ -243,7 +269,7 @@ export class MvccStore {
     if (type === EventType.PUT && this.index.firstChangeIn(key, revision)?.version === 0) {
       return undefined;
     }
-    return this.log.bytesAt(previous);
+    return previous;
   }
 
   // ── Writing: one transaction at a time ───────────────────────────────────────────────────────
@@ -373,6 +399,11 @@ export class MvccStore {
   get isCleanUpHeld(): boolean {
     for (const revision of this.#pins.keys()) if (revision < this.#compactRevision) return true;
     return false;
+  }
+
+  /** The dry run of `compactStep`. */
+  lookUpCompactStep(versionsMax: number): void {
+    this.#cleanUp.lookUp(versionsMax);
   }
 
   /**

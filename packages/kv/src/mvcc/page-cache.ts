@@ -22,6 +22,10 @@ export class PageCache<Key, Item extends CachedItem> {
     this.#bytesMax = bytesMax;
   }
 
+  get isEmpty(): boolean {
+    return this.#items.size === 0;
+  }
+
   get(key: Key): Item | undefined {
     const item = this.#items.get(key);
     if (item) item.isUsed = true;

@@ -5,6 +5,12 @@ export interface StoreLimits {
   /** Maximum size of the index's pages in memory. */
   readonly indexCacheBytes: number;
   readonly directoryCacheBytes: number;
+  /** Maximum size of the pages and blocks that were read ahead, and are not used yet. */
+  readonly fetchedBytesMax: number;
+  /** The store reads ahead once slow reads have blocked it for this long (disk-speed.ts). */
+  readonly blockedMsMax: number;
+  /** After this many fetches, it tries blocking reads again. */
+  readonly slowFetches: number;
   /** The index writes its recent changes to a run at this number. A start reads at most so many. */
   readonly recentChangesMax: number;
   /** Number of keys that large requests may visit in one turn of the event loop. */
@@ -24,6 +30,9 @@ export const STORE_LIMITS: StoreLimits = {
   heldBytesMax: 48 * MIB,
   indexCacheBytes: 64 * MIB,
   directoryCacheBytes: 8 * MIB,
+  fetchedBytesMax: 32 * MIB,
+  blockedMsMax: 4,
+  slowFetches: 4_096,
   recentChangesMax: 16_384,
   sliceKeys: 2_000,
   leafBytes: 4_096,

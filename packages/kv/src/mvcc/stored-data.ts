@@ -16,6 +16,7 @@ import {
   type WritePair,
 } from "./backend.js";
 import { sealValue } from "./checksummed-value.js";
+import type { DiskReads } from "./disk-reads.js";
 import { KeyIndex } from "./keys/key-index.js";
 import type { Run } from "./keys/run.js";
 import type { Offload } from "./running-job.js";
@@ -50,6 +51,13 @@ export class StoredData implements DeferredWriter {
     this.log = new VersionLog(backend, limits);
     this.index = new KeyIndex(backend.indexFiles, limits);
     this.leases = new LeaseIndex(new KeyIndex(backend.indexFiles, limits, this.index));
+  }
+
+  /** Called when the store begins to serve this data. Until then, all reads block. */
+  readThrough(reads: DiskReads): void {
+    this.log.reads = reads;
+    this.log.directory.reads = reads;
+    this.index.runSet.pages.reads = reads;
   }
 
   /** The entry must be later than all others. `leaseBefore` is the lease that its key had. */

@@ -13,14 +13,15 @@ import type { Backend, DeferredWriter, WritePair } from "./backend.js";
 import { BlockCache, type BlockUse } from "./block-cache.js";
 import { BlockCopier } from "./block-copier.js";
 import { BlockDirectory } from "./block-directory.js";
+import { BlockPiece, deadListPiece, missingValueError } from "./block-pieces.js";
 import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { deadListChecksum, decodeDeadList, type Revisions } from "./dead-list.js";
+import type { Revisions } from "./dead-list.js";
 import type { BlockEntry } from "./directory-page.js";
-import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
+import { DiskReads } from "./disk-reads.js";
+import { blockKey, compareRevisions, type Revision } from "./revision.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
 import { BLOCK_BYTES, BlockArena, openBlockFor, UnfinishedBlock } from "./unfinished-block.js";
-import { VersionBlock, type VersionSource } from "./version-block.js";
+import type { VersionBlock, VersionSource } from "./version-block.js";
 import { type Version, versionBytesMax } from "./version-bytes.js";
 
 /** Smaller blocks are merged with their neighbours. */
@@ -38,6 +39,7 @@ interface PendingBlock {
 }
 
 export class VersionLog implements DeferredWriter {
+  reads: DiskReads = new DiskReads();
   readonly directory: BlockDirectory;
   /** The check value of all blocks that were handed over to the database. */
   readonly check: BlockChecksumTotal = new BlockChecksumTotal();
@@ -207,25 +209,17 @@ export class VersionLog implements DeferredWriter {
   /** Reads a block from the database. Throws `DamagedDatabaseError`. */
   read(entry: BlockEntry): VersionBlock {
     this.readBytes += entry.bytes;
-    return decodeBlock(entry, this.#backend.get(blockKey(entry.first.main, entry.first.sub)));
+    return this.reads.take(new BlockPiece(this.#backend, entry));
   }
 
   /** Like `read`, on another thread. */
-  async fetch(entry: BlockEntry): Promise<VersionBlock> {
-    const { first, bytes } = entry;
-    return decodeBlock(entry, await this.#backend.fetch(blockKey(first.main, first.sub), bytes));
+  fetch(entry: BlockEntry): Promise<VersionBlock> {
+    return new BlockPiece(this.#backend, entry).fetch();
   }
 
   /** Returns the versions on a block's dead list. Throws `DamagedDatabaseError`. */
-  deadRevisionsOf({ first, dead, listChecksum }: BlockEntry): Revisions {
-    if (dead === 0) return [];
-    // An empty list is invalid, so a missing list is reported as damage.
-    const list = this.#backend.get(blockKey(first.main, first.sub, KIND_DEAD)) ?? new Uint8Array(0);
-    const revisions = decodeDeadList(first, list);
-    if (deadListChecksum(list) === listChecksum) return revisions;
-    throw new DamagedDatabaseError(
-      `the list of dead versions in the block at revision ${first.main}.${first.sub} is outdated`,
-    );
+  deadRevisionsOf(entry: BlockEntry): Revisions {
+    return entry.dead === 0 ? [] : this.reads.take(deadListPiece(this.#backend, entry));
   }
 
   /** Holds a block that the database has, or that was added to its batch. */
@@ -279,13 +273,39 @@ export class VersionLog implements DeferredWriter {
       yield (this.#pending[i] as PendingBlock).block; // The index is in range.
     }
   }
-}
 
-function decodeBlock({ first, checksum }: BlockEntry, bytes: Uint8Array | undefined): VersionBlock {
-  if (bytes === undefined) throw missingValueError(first);
-  const block = VersionBlock.read(bytes, first);
-  if (block.checksum === checksum) return block;
-  throw new DamagedDatabaseError(`the block at revision ${first.main}.${first.sub} is outdated`);
+  // ── Within a dry run (disk-reads.ts) ─────────────────────────────────────────────────────────
+
+  /** Asks for the block of a version. */
+  want(revision: Revision): void {
+    const entry = this.#pendingAt(revision) ? undefined : this.directory.find(revision);
+    if (entry) this.wantBlock(entry);
+  }
+
+  wantBlock(entry: BlockEntry): void {
+    if (!this.heldBlock(entry)) this.reads.want(new BlockPiece(this.#backend, entry));
+  }
+
+  wantDeadList(entry: BlockEntry): void {
+    if (entry.dead > 0) this.reads.want(deadListPiece(this.#backend, entry));
+  }
+
+  /** Asks for the blocks that `forEachBetween` needs to read `bytes` from a revision on. */
+  wantFrom(from: Revision, bytes: number): void {
+    const { directory } = this;
+    let entry = directory.find(from) ?? directory.after(from);
+    // The read may begin at the end of the first block, and it looks into the block after its last.
+    for (let left = bytes + (entry?.bytes ?? 0); entry; entry = directory.after(entry.first)) {
+      this.wantBlock(entry);
+      if (left < 0) return;
+      left -= entry.bytes;
+    }
+  }
+
+  /** Returns a block, and leaves it for the next `read`. */
+  peek(entry: BlockEntry): VersionBlock {
+    return this.heldBlock(entry) ?? this.reads.peek(new BlockPiece(this.#backend, entry));
+  }
 }
 
 /** Returns the position of the first version at or after a revision. */
@@ -313,8 +333,4 @@ function copyOf(
 export function entryOf(block: VersionBlock, supersedes: boolean): BlockEntry {
   const { first, count, checksum, byteLength: bytes } = block;
   return { first, count, dead: 0, bytes, checksum, listChecksum: 0, supersedes };
-}
-
-function missingValueError({ main, sub }: Revision): DamagedDatabaseError {
-  return new DamagedDatabaseError(`the value of revision ${main}.${sub} is missing`);
 }

@@ -6,6 +6,7 @@
 import type { Clock, Logger } from "@sagong/base";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { ReadGate } from "../mvcc/read-gate.js";
 import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
 
 interface CompactionLoopOptions {
@@ -48,6 +49,9 @@ export function createCompactionLoop(options: CompactionLoopOptions): Background
 
 class CompactionWorker {
   readonly #options: CompactionLoopOptions;
+  readonly #gate: ReadGate;
+  /** Whether the last slice has ended early, to wait for the disk. That wait replaces the pause. */
+  #hasWaited = false;
   /** The time when the removal of superseded versions began. */
   #startedMs: number | undefined;
   /** The time when the last slice ended. */
@@ -60,14 +64,16 @@ class CompactionWorker {
 
   constructor(options: CompactionLoopOptions) {
     this.#options = options;
+    this.#gate = new ReadGate(options.store.reads);
   }
 
   step(): StepOutcome {
     const { store, medium, clock } = this.#options;
     if (!store.wantsCleanUp) return "idle";
+    if (this.#gate.isWaiting) return "later";
     const nowMs = clock.monotonicMs();
     // Every applied entry wakes this loop, but the pause for requests must still be kept.
-    if (nowMs - this.#pausedMs < PAUSE_MS) return "later";
+    if (!this.#hasWaited && nowMs - this.#pausedMs < PAUSE_MS) return "later";
     if (!store.isReadable || store.isCleanUpHeld) return "later";
     if (medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
     // The originals of the copies are freed first. If that makes no room, the work goes on without copies.
@@ -79,8 +85,11 @@ class CompactionWorker {
     const sliceMs = Math.min(Math.max(SLICE_MS, shareMs), SLICE_MS_MAX);
     if (store.isCompacting) this.#startedMs ??= nowMs;
     let done = false;
-    do done = store.compactStep(STEP_VERSIONS);
-    while (!done && this.#hasRoom === hasRoom && clock.monotonicMs() - nowMs < sliceMs);
+    do {
+      this.#hasWaited = !this.#gate.tryPass(() => store.lookUpCompactStep(STEP_VERSIONS));
+      if (this.#hasWaited) break;
+      done = store.compactStep(STEP_VERSIONS);
+    } while (!done && this.#hasRoom === hasRoom && clock.monotonicMs() - nowMs < sliceMs);
     medium.commit();
     this.#pausedMs = clock.monotonicMs();
     if (this.#startedMs !== undefined) this.#options.onSlice(this.#pausedMs - nowMs);

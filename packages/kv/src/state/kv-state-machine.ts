@@ -24,6 +24,7 @@ import {
   type StateMachineSnapshot,
 } from "@sagong/raft";
 import type { Applier, ApplyResult } from "../apply/applier.js";
+import { lookUpRequest } from "../apply/look-ups.js";
 import type { AuthStore } from "../auth/auth-store.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { Membership } from "../cluster/membership.js";
@@ -151,6 +152,19 @@ export class KvStateMachine implements StateMachine {
 
   get isPaused(): boolean {
     return this.#batch !== undefined;
+  }
+
+  prepare(entries: readonly Entry[]): Promise<void> | undefined {
+    const { store } = this.#parts;
+    if (!store.reads.isSlow) return undefined;
+    const requests = entries
+      .flatMap((entry) => Array.from(proposalsOf(entry)))
+      .flatMap((proposal) => RequestBatch.decode(proposal).requests);
+    const lookUp = (): void => {
+      for (const request of requests) lookUpRequest(store, request);
+    };
+    // Urgent, because all later writes and linearizable reads wait for these entries.
+    return store.reads.readAhead(lookUp, true);
   }
 
   apply(entries: readonly Entry[]): void {

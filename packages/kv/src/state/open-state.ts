@@ -103,10 +103,11 @@ async function open(
     ...(onWritten ? { onWritten } : {}),
   });
   try {
-    const store = new MvccStore(medium, {
+    const limits = {
       ...dependencies.storeLimits,
       ...(heldBytesMax === undefined ? {} : { heldBytesMax }),
-    });
+    };
+    const store = new MvccStore(medium, limits, clock);
     const lessor = new Lessor();
     const auth = new AuthStore(medium, new SimpleTokens(dependencies.authTokenTtlMs));
     const membership = new Membership(identity, medium);

@@ -10,6 +10,7 @@ it("lets Raft halt before the leader's snapshot replaces the state", async () =>
       confState: { voters: [1n] },
       apply: () => {},
       isPaused: false,
+      prepare: () => undefined,
       resume: () => {},
       flush: () => Promise.resolve(3),
       openSnapshot: () => Promise.reject(new Error("no image is wanted")),

@@ -103,6 +103,10 @@ export class ResettableStateMachine implements StateMachine {
     this.#machine.resume();
   }
 
+  prepare(entries: readonly Entry[]): Promise<void> | undefined {
+    return this.#held ? undefined : this.#machine.prepare(entries);
+  }
+
   apply(entries: readonly Entry[]): void {
     if (!this.#held) {
       this.#last = entries.at(-1)?.index ?? this.#last;

@@ -6,6 +6,9 @@ export const TINY_LIMITS: StoreLimits = {
   heldBytesMax: 4_096,
   indexCacheBytes: 4_096,
   directoryCacheBytes: 256,
+  fetchedBytesMax: 65_536,
+  blockedMsMax: 4,
+  slowFetches: 64,
   recentChangesMax: 16,
   sliceKeys: 4,
   leafBytes: 200,
@@ -25,5 +28,8 @@ export function randomLimits(random: Random): StoreLimits {
     directoryPageBlocks: 2 + randomBelow(random, 8),
     verifiedAtStartBytes: randomBelow(random, 2) === 0 ? 0 : Infinity,
     sliceKeys: 1 + randomBelow(random, 8),
+    fetchedBytesMax: randomBelow(random, 200_000),
+    blockedMsMax: 4,
+    slowFetches: 1 + randomBelow(random, 200),
   };
 }

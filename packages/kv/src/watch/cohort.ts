@@ -12,6 +12,8 @@
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
 import { contains } from "../mvcc/key-range.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { ReadGate } from "../mvcc/read-gate.js";
 import { runSlice, type Steps } from "../mvcc/steps.js";
 import { encodeEvents, EventBlock, type PreviousBytes } from "./event-block.js";
 import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
@@ -23,6 +25,7 @@ export interface CohortServices {
   /** Number of changes that are handled between two checks of the time. */
   readonly sliceKeys: number;
   readonly previous: PreviousBytes;
+  readonly store: Pick<MvccStore, "reads" | "lookUpPrevious">;
   /** Offers the block to the watcher's sink. */
   readonly offer: (watcher: Watcher, block: EventBlock) => boolean;
   /** Called if the watcher's sink is full. The watcher has left the cohort, and its `from` is up to date. */
@@ -43,6 +46,7 @@ const WATCHERS_A_LOOK = 64;
 export class Cohort {
   readonly #services: CohortServices;
   readonly #index: WatchIndex;
+  readonly #gate: ReadGate;
   #position: number;
   #jobs: DeliveryJob[] = [];
   #preparation: Steps<void> | undefined;
@@ -54,6 +58,7 @@ export class Cohort {
     this.#position = position;
     this.#services = services;
     this.#index = new WatchIndex(services.seed);
+    this.#gate = new ReadGate(services.store.reads);
   }
 
   /** The first revision that has not been offered to all affected watchers. */
@@ -73,6 +78,11 @@ export class Cohort {
   /** Whether the cohort still reads or encodes the changes of its slice. */
   get isPreparing(): boolean {
     return this.#preparation !== undefined;
+  }
+
+  /** Whether the cohort waits for previous values from the disk. */
+  get isWaiting(): boolean {
+    return this.isPreparing && this.#gate.isWaiting;
   }
 
   add(watcher: Watcher): void {
@@ -135,21 +145,31 @@ export class Cohort {
         this.#jobs.push({ watchers, changes: wanted, variant, block: undefined });
       }
     }
+    const { sliceKeys } = this.#services;
+    while (!this.#gate.tryPass(() => this.#lookUpPrevious())) yield sliceKeys;
     for (const job of this.#jobs) {
-      if (job.changes.length <= this.#services.sliceKeys) continue;
+      if (job.changes.length <= sliceKeys) continue;
       const previous = (job.variant & PREV_KV) === 0 ? undefined : this.#services.previous;
       const encoded = yield* encodeEvents(job.changes, previous);
       job.block = new EventBlock(job.changes, { revision: to }, encoded);
     }
   }
 
+  #lookUpPrevious(): void {
+    const { store, sliceKeys } = this.#services;
+    for (const { variant, changes } of this.#jobs) {
+      if ((variant & PREV_KV) === 0) continue;
+      for (const change of changes.slice(0, sliceKeys)) store.lookUpPrevious(change);
+    }
+  }
+
   /**
    * Offers the changes of the current slice. Returns true if all were offered, or false if time ran
-   * out first. `isTimeUp` may cause sinks to end watchers.
+   * out or the cohort is waiting. `isTimeUp` may cause sinks to end watchers.
    */
   run(isTimeUp: () => boolean): boolean {
     while (this.#preparation && !runSlice(this.#preparation, this.#services.sliceKeys).done) {
-      if (isTimeUp()) return false;
+      if (this.isWaiting || isTimeUp()) return false;
     }
     this.#preparation = undefined;
     const to = this.#to;

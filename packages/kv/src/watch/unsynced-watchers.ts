@@ -6,9 +6,10 @@
  * watchers read all changes in cohorts. A watcher with a full sink waits until the sink has room.
  */
 import { isSingleKey, type KeyRange } from "../mvcc/key-range.js";
-import type { Change } from "../mvcc/change.js";
-import { changesOfKeys } from "../mvcc/changes-of-keys.js";
+import { type Change, changeType } from "../mvcc/change.js";
+import { changesOfKeys, entriesOfKeys } from "../mvcc/changes-of-keys.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { ReadGate } from "../mvcc/read-gate.js";
 import { AFTER_ALL } from "../mvcc/revision.js";
 import { changesFor, Cohort, type CohortServices } from "./cohort.js";
 import { EventBlock } from "./event-block.js";
@@ -30,6 +31,8 @@ interface UnsyncedWatchersDependencies {
 
 /** Number of revisions that are read from the store between two checks of the time. */
 const REVISIONS_A_LOOK = 8;
+/** The blocks that are read for one slice of a few keys. Each change may be in another block. */
+const SLICE_READ_BYTES = 1024 * 1024;
 
 export class UnsyncedWatchers {
   readonly #dependencies: UnsyncedWatchersDependencies;
@@ -39,9 +42,13 @@ export class UnsyncedWatchers {
   #busy: Cohort[] = [];
   readonly #alone = new Set<Watcher>();
   readonly #stalled = new Map<WatchSink, Set<Watcher>>();
+  readonly #cohortGate: ReadGate;
+  readonly #aloneGate: ReadGate;
 
   constructor(dependencies: UnsyncedWatchersDependencies) {
     this.#dependencies = dependencies;
+    this.#cohortGate = new ReadGate(dependencies.store.reads);
+    this.#aloneGate = new ReadGate(dependencies.store.reads);
   }
 
   get isEmpty(): boolean {
@@ -152,7 +159,7 @@ export class UnsyncedWatchers {
   #stepRecentCohort(): boolean {
     const { recent, store, limits } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => recent.has(position));
-    if (!cohort) return false;
+    if (!cohort || cohort.isWaiting) return false;
     if (!cohort.isBusy) {
       this.#waiting.delete(cohort.position);
       beginRecentSlice(cohort, { recent, end: Math.min(store.revision, next - 1), limits });
@@ -163,15 +170,18 @@ export class UnsyncedWatchers {
 
   /** Like `#stepRecentCohort`, for cohorts that need older changes from the store. */
   #stepOldCohort(): boolean {
-    const { recent, store } = this.#dependencies;
+    const { recent, store, limits } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => !recent.has(position));
-    if (!cohort) return false;
+    if (!cohort || cohort.isWaiting) return false;
     if (cohort.isPreparing && cohort.position < store.compactRevision) {
       this.#removeCohort(cohort);
       this.addWatchers(cohort.removeAll());
       return true;
     }
     if (!cohort.isBusy) {
+      const from = { main: cohort.position, sub: 0 };
+      if (!this.#cohortGate.tryPass(() => store.log.wantFrom(from, limits.sliceBytes)))
+        return false;
       this.#waiting.delete(cohort.position);
       // Single-key watchers joined this cohort while its position was still within the recent
       // changes. Now each of them continues alone.
@@ -258,7 +268,7 @@ export class UnsyncedWatchers {
   /** Reads one slice of the history for the first waiting watcher. */
   #stepSingleWatcher(): boolean {
     const [watcher] = this.#alone;
-    if (!watcher) return false;
+    if (!watcher || !this.#aloneGate.tryPass(() => this.#lookUpSlice(watcher))) return false;
     this.#alone.delete(watcher);
     watcher.place = undefined;
     const { store, cohorts } = this.#dependencies;
@@ -281,15 +291,37 @@ export class UnsyncedWatchers {
     return true;
   }
 
+  /** The dry run of `#sliceOf`. That reads one change after the end of the slice. */
+  #lookUpSlice({ range, from, variant }: Watcher): void {
+    const { store, limits } = this.#dependencies;
+    let count = 0;
+    for (const entry of entriesOfKeys(store.index, range, from)) {
+      const isLast =
+        count++ === limits.sliceRevisions || store.reads.wantedBytes > 2 * SLICE_READ_BYTES;
+      store.log.want(entry);
+      if (isLast) return;
+      if ((variant & PREV_KV) === 0) continue;
+      store.lookUpPrevious({
+        key: entry.key,
+        revision: entry.main,
+        type: changeType(entry.version),
+      });
+    }
+  }
+
   /** Returns the next changes of a few keys. They are complete up to revision `to`. */
   #sliceOf(range: KeyRange, from: number): { readonly slice: Change[]; readonly to: number } {
     const { store, limits } = this.#dependencies;
     const slice: Change[] = [];
+    const readBytesMax = store.log.readBytes + SLICE_READ_BYTES;
     let bytes = 0;
     for (const change of changesOfKeys(store, range, from)) {
       const { revision } = change;
       if (revision > store.revision) break; // The transaction has not ended yet.
-      if (bytes >= limits.sliceBytes && revision !== slice.at(-1)?.revision)
+      const isPastDryRun =
+        slice.length >= limits.sliceRevisions || store.log.readBytes > readBytesMax;
+      const isFull = bytes >= limits.sliceBytes || (store.reads.isSlow && isPastDryRun);
+      if (isFull && slice.length > 0 && revision !== slice.at(-1)?.revision)
         return { slice, to: revision - 1 };
       slice.push(change);
       bytes += bytesOf([change]);

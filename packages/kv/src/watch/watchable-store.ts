@@ -68,6 +68,7 @@ export class WatchableStore {
     this.#recent = new RecentChanges(limits.recentBytes);
     const cohorts: CohortServices = {
       seed,
+      store,
       sliceKeys: store.limits.sliceKeys,
       previous: (change) => store.previousKvBytes(change),
       offer: (watcher, block) => this.#offer(watcher, block),
@@ -157,7 +158,7 @@ export class WatchableStore {
     this.#startTimeSlice();
     const isHeadBehind = !this.#isHeadSynced();
     if (isHeadBehind) this.#advanceHead();
-    const hasMoved = this.#unsynced.run() || isHeadBehind;
+    const hasMoved = this.#unsynced.run() || (isHeadBehind && !this.#head.isWaiting);
     this.#flushSinks();
     return hasMoved;
   }

@@ -16,6 +16,9 @@ export class PendingApplies {
   #entries: readonly Entry[] = [];
   #bytes = 0;
   #isDeferred = false;
+  #preparation: Promise<void> | undefined;
+  /** Number of entries at the front for which the state machine has read ahead. */
+  #preparedCount = 0;
 
   /** `onApplied` is called each time `applySoon` has applied a portion of the entries. */
   constructor(
@@ -36,6 +39,11 @@ export class PendingApplies {
     return this.#entries.length === 0 && !this.#stateMachine.isPaused;
   }
 
+  /** Defined while the state machine reads what the next entries need. */
+  get preparation(): Promise<void> | undefined {
+    return this.#preparation;
+  }
+
   /** Whether a membership change waits to be applied. */
   get hasChange(): boolean {
     return this.#entries.some(({ kind }) => kind === "conf-change");
@@ -53,19 +61,29 @@ export class PendingApplies {
       if (!this.#isDeferred) this.#stateMachine.resume?.();
       return this.applySoon();
     }
-    if (this.#entries.length === 0) return;
+    if (this.#entries.length === 0 || this.#preparation) return;
     let [count, bytes] = [0, 0];
     for (const { data } of this.#entries) {
       if (count > 0 && bytes + data.length > TURN_BYTES) break;
       bytes += data.length;
-      count++;
+      if (++count === this.#preparedCount) break;
     }
     const isAll = count === this.#entries.length;
     const share = isAll ? this.#entries : this.#entries.slice(0, count);
+    const preparation = this.#preparedCount > 0 ? undefined : this.#stateMachine.prepare?.(share);
+    this.#preparedCount = preparation ? count : 0;
+    if (preparation) return this.#applyAfter(preparation);
     this.#entries = isAll ? [] : this.#entries.slice(count);
     this.#bytes -= bytes;
     this.#stateMachine.apply(share);
     this.applySoon();
+  }
+
+  #applyAfter(preparation: Promise<void>): void {
+    this.#preparation = preparation.then(() => {
+      this.#preparation = undefined;
+      this.applySoon();
+    });
   }
 
   /**

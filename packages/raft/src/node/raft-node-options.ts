@@ -67,8 +67,8 @@ export interface RaftNodeDependencies {
    */
   readonly snapshotBytes?: () => number;
   /**
-   * Milliseconds since the state machine began its current disk write. Default: 0, which means that
-   * no write is in progress.
+   * Milliseconds since the state machine began its current disk write or read. Default: 0, which
+   * means that none is in progress.
    */
   readonly stateWriteMs?: () => number;
   /** Whether the state machine's unwritten data has reached its limit in memory. Default: false. */

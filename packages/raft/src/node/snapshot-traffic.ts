@@ -147,6 +147,7 @@ export class SnapshotTransfers {
     this.#isInstalling = true;
     host.applies.applySoon();
     while (!host.applies.isEmpty) {
+      if (host.applies.preparation) await host.applies.preparation;
       await new Promise<void>((resolve) => host.dependencies.defer(resolve));
       host.closing.throwIfAborted();
     }

@@ -16,6 +16,11 @@ export interface StateMachine {
    */
   readonly confState: ConfState;
   /**
+   * Reads what the entries need from the disk, and changes nothing. If it returns a promise, the node
+   * waits for it before it applies them. The promise must not reject.
+   */
+  prepare?(entries: readonly Entry[]): Promise<void> | undefined;
+  /**
    * Applies committed entries in order. Each entry is applied as a whole (all its proposals:
    * `proposalsOf`), and exactly once over the life of the data directory: the implementation stores
    * its applied index with its data. Synchronous. A throw stops the member, so deterministic

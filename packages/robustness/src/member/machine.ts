@@ -145,6 +145,8 @@ export class Machine implements SimulatedMember {
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
       storeLimits: {
         ...randomLimits(world.chance(`limits of ${name}`)),
+        // A simulated blocking read takes no time, so only a limit of 0 makes the member read ahead.
+        blockedMsMax: randomBelow(world.chance(`reads of ${name}`), 4) === 0 ? 1 : 0,
         ...this.#options.storeLimits,
       },
       idleFollowers: this.#options.hasDefaultDelays

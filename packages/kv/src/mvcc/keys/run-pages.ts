@@ -2,6 +2,7 @@
 import { crc32c } from "@sagong/base";
 import type { IndexFiles } from "../backend.js";
 import { DamagedDatabaseError } from "../damaged-database-error.js";
+import { DiskReads } from "../disk-reads.js";
 import { type CachedItem, PageCache } from "../page-cache.js";
 import { Branch, type PagePointer } from "./branch.js";
 
@@ -35,6 +36,7 @@ class CachedPage implements CachedItem {
 }
 
 export class RunPages {
+  reads: DiskReads = new DiskReads();
   readonly #files: IndexFiles;
   readonly #cache: PageCache<PagePointer, CachedPage>;
 
@@ -46,7 +48,7 @@ export class RunPages {
   branch(file: number, pointer: PagePointer): Branch {
     pointer.isUsed = pointer.branch !== undefined;
     if (pointer.branch) return pointer.branch;
-    const branch = new Branch(this.read(file, pointer));
+    const branch = new Branch(this.#take(file, pointer));
     pointer.branch = branch;
     this.#cache.set(pointer, new CachedPage(file, pointer));
     return branch;
@@ -55,7 +57,7 @@ export class RunPages {
   leaf(file: number, pointer: PagePointer): Uint8Array {
     pointer.isUsed = pointer.leaf !== undefined;
     if (pointer.leaf) return pointer.leaf;
-    const leaf = this.read(file, pointer);
+    const leaf = this.#take(file, pointer);
     pointer.leaf = leaf;
     this.#cache.set(pointer, new CachedPage(file, pointer));
     return leaf;
@@ -64,6 +66,15 @@ export class RunPages {
   /** Reads a page from its file. Throws `DamagedDatabaseError`. */
   read(file: number, pointer: PagePointer): Uint8Array {
     return checkPage(file, pointer, this.#files.read(file, pointer));
+  }
+
+  #take(file: number, pointer: PagePointer): Uint8Array {
+    return this.reads.take({
+      id: `index ${file} ${pointer.offset} ${pointer.checksum | 0}`,
+      bytes: pointer.length,
+      read: () => this.read(file, pointer),
+      fetch: async () => checkPage(file, pointer, await this.#files.fetch(file, pointer)),
+    });
   }
 
   forget(file: number): void {

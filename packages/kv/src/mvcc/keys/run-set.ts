@@ -57,6 +57,10 @@ export class RunSet {
     return this.#runs;
   }
 
+  get pages(): RunPages {
+    return this.#pages;
+  }
+
   get cleanedRevision(): number {
     return this.#cleanedRevision;
   }

@@ -1,0 +1,93 @@
+/**
+ * Dry runs of requests (mvcc/disk-reads.ts). Each function asks for the pages and blocks that its
+ * request would need in the current state. A large deletion or comparison gets only its first slice.
+ */
+import {
+  type Compare,
+  CompareTarget,
+  type DeleteRangeRequest,
+  type PutRequest,
+  type RangeRequest,
+  type TxnRequest,
+} from "../gen/rpc.js";
+import type { InternalRequest } from "../gen/store.js";
+import { toBinaryString } from "../mvcc/binary-string.js";
+import { type KeyRange, keyRange } from "../mvcc/key-range.js";
+import { rangeOfLease } from "../mvcc/keys/lease-index.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { AFTER_ALL, endOf } from "../mvcc/revision.js";
+import { PairWriter } from "./pair-writer.js";
+import { isLargeDeletion, isLargeTxn } from "./postponed-reads.js";
+import { RangeCursor, TAG_KVS } from "./range-cursor.js";
+import { compareKey } from "./txn.js";
+
+type Keys = Pick<RangeRequest, "key" | "rangeEnd">;
+
+export function lookUpRequest(store: MvccStore, { request }: InternalRequest): void {
+  store.reads.attempt(() => {
+    if (request?.kind === "put") lookUpPut(store, request.value);
+    else if (request?.kind === "txn") lookUpTxn(store, request.value);
+    else if (request?.kind === "deleteRange") lookUpDeletion(store, request.value);
+    else if (request?.kind === "leaseRevoke") lookUpLease(store, request.value.id);
+  });
+}
+
+/** Covers the opening of a cursor, and its first step. */
+export function lookUpRange(store: MvccStore, request: RangeRequest, hidden?: KeyRange): void {
+  const upTo = endOf(request.revision > 0 ? request.revision : store.revision);
+  const output = { writer: new PairWriter(), tag: TAG_KVS };
+  new RangeCursor({ store }, { request, upTo, hidden }, output).lookUp();
+}
+
+export function lookUpTxn(
+  store: MvccStore,
+  txn: TxnRequest,
+  postpones: boolean = isLargeTxn(txn),
+): void {
+  const { reads, index, revision } = store;
+  for (const compare of txn.compare) {
+    reads.attempt(() => lookUpKeys(store, compare, compare.target === CompareTarget.VALUE));
+  }
+  const isLikelyTrue = (compare: Compare): boolean =>
+    compare.rangeEnd.length > 0 || compareKey(store, compare, revision);
+  for (const { request: op } of txn.compare.every(isLikelyTrue) ? txn.success : txn.failure) {
+    reads.attempt(() => {
+      if (op?.kind === "requestPut") lookUpPut(store, op.value);
+      else if (op?.kind === "requestTxn") lookUpTxn(store, op.value, postpones);
+      else if (op?.kind === "requestDeleteRange") lookUpDeletion(store, op.value, postpones);
+      else if (op && postpones) index.countLive(rangeOf(op.value));
+      // range.ts also reads the values that it leaves out.
+      else if (op) lookUpRange(store, { ...op.value, keysOnly: false });
+    });
+  }
+}
+
+function lookUpPut(store: MvccStore, { key, prevKv, ignoreValue, ignoreLease }: PutRequest): void {
+  const entry = store.index.findExisting(toBinaryString(key));
+  if (entry && (prevKv || ignoreValue || ignoreLease)) store.log.want(entry);
+}
+
+function lookUpDeletion(
+  store: MvccStore,
+  request: DeleteRangeRequest,
+  postpones: boolean = isLargeDeletion(request),
+): void {
+  lookUpKeys(store, request, request.prevKv && !postpones);
+}
+
+function lookUpKeys({ index, log, limits }: MvccStore, keys: Keys, needsValues: boolean): void {
+  let count = 0;
+  index.forEach(rangeOf(keys), AFTER_ALL, (_key, entry) => {
+    if (needsValues && entry && entry.version > 0) log.want(entry);
+    return ++count > limits.sliceKeys;
+  });
+}
+
+function lookUpLease({ leases, limits }: MvccStore, id: bigint): void {
+  let count = 0;
+  leases.index.forEach(rangeOfLease(id), AFTER_ALL, () => ++count > limits.sliceKeys);
+}
+
+function rangeOf({ key, rangeEnd }: Keys): KeyRange {
+  return keyRange(toBinaryString(key), toBinaryString(rangeEnd));
+}

@@ -1,0 +1,176 @@
+/**
+ * Reads the pages and blocks that the caches lack. The store's code is synchronous. So a caller first
+ * makes a dry run of its look-ups, and waits until other threads have fetched what was missing
+ * (docs/decisions/0034).
+ *
+ *     dry run ─▶ missing pieces ─▶ fetch ─▶ dry run again ─▶ … ─▶ the real work takes the pieces
+ *
+ * A1 no result depends on a dry run. The real work reads all that is still missing, and blocks.
+ * A2 a piece's id names its content, and a fetch verifies that content. So a merge, compaction or
+ *    snapshot can make a fetch fail, but cannot make it return outdated data.
+ */
+import type { Clock } from "@sagong/base";
+import { DiskSpeed } from "./disk-speed.js";
+import { FetchQueue } from "./fetch-queue.js";
+import { type CachedItem, PageCache } from "./page-cache.js";
+import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
+
+/** A page, a block or a dead list. */
+export interface Piece<Content = unknown> {
+  readonly id: string;
+  readonly bytes: number;
+  read(): Content;
+  fetch(): Promise<Content>;
+}
+
+interface DryRun {
+  readonly wanted: Map<string, Piece>;
+  bytes: number;
+  readonly endMs: number;
+  /** False if a look-up has stopped at a missing piece. */
+  isComplete: boolean;
+}
+
+/** Each level of each run of the index may need a dry run of its own. */
+const DRY_RUNS_MAX = 64;
+/** A dry run cannot pause, and one transaction may have thousands of ranges. */
+const DRY_RUN_MS_MAX = 20;
+/** Approximate memory of a fetched piece besides its bytes. */
+const OVERHEAD_BYTES = 300;
+/** Created once, because a stack trace costs more than the look-up. */
+const MISS = new Error("A dry run needs data that is not in memory");
+
+export class DiskReads {
+  /** Reads on this thread, reads on other threads, and fetches or dry runs that have failed. */
+  readonly counts = { blocking: 0, ahead: 0, failed: 0 };
+  /** Called when a `ReadGate` has opened. */
+  onGateOpened: () => void = () => {};
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #speed: DiskSpeed;
+  readonly #queue: FetchQueue;
+  readonly #wantedBytesMax: number;
+  readonly #fetching = new Map<string, Promise<void>>();
+  readonly #fetched: PageCache<string, CachedItem & { readonly content: unknown }>;
+  #dryRun: DryRun | undefined;
+
+  /** Without a clock, all reads count as fast. */
+  constructor(
+    limits: StoreLimits = STORE_LIMITS,
+    clock: Pick<Clock, "monotonicMs"> = { monotonicMs: () => 0 },
+  ) {
+    this.#clock = clock;
+    this.#speed = new DiskSpeed(limits);
+    this.#queue = new FetchQueue(clock);
+    this.#fetched = new PageCache(limits.fetchedBytesMax);
+    this.#wantedBytesMax = limits.fetchedBytesMax / 2;
+  }
+
+  /** Whether reads wait for the disk. Otherwise `readAhead` does nothing. */
+  get isSlow(): boolean {
+    return this.#speed.isSlow;
+  }
+
+  get stalledMs(): number {
+    return this.#queue.stalledMs;
+  }
+
+  /** Returns a piece that the caller will cache, or will not need again. */
+  take<Content>(piece: Piece<Content>): Content {
+    const content = this.peek(piece);
+    if (!this.#fetched.isEmpty) this.#fetched.delete(piece.id);
+    return content;
+  }
+
+  /** Like `take`, but a fetched piece stays for the next reader. */
+  peek<Content>(piece: Piece<Content>): Content {
+    const fetched = this.#fetched.isEmpty ? undefined : this.#fetched.get(piece.id);
+    if (fetched) return fetched.content as Content; // The id determines the content (A2).
+    if (this.#dryRun) {
+      this.want(piece);
+      this.#dryRun.isComplete = false;
+      throw MISS;
+    }
+    this.counts.blocking++;
+    const startedMs = this.#clock.monotonicMs();
+    const content = piece.read();
+    this.#speed.recordBlockingRead(this.#clock.monotonicMs() - startedMs, piece.bytes);
+    return content;
+  }
+
+  /**
+   * Fetches what `lookUp` needs. Returns undefined if there is nothing to wait for, and never rejects.
+   * `lookUp` may run again in later turns, and must change nothing. Urgent fetches overtake others.
+   */
+  readAhead(lookUp: () => void, isUrgent = false): Promise<void> | undefined {
+    if (!this.isSlow) return undefined;
+    // A piece that has failed, or has been evicted again, is left to the real work.
+    const tried = new Set<string>();
+    const runRound = (round: number): Promise<void> | undefined => {
+      const { wanted, isComplete } = this.#runDry(lookUp);
+      const fetches: Promise<void>[] = [];
+      for (const [id, piece] of wanted) {
+        if (tried.has(id) || this.#fetched.get(id) || this.#queue.isFull) continue;
+        tried.add(id);
+        fetches.push(this.#fetching.get(id) ?? this.#fetch(piece, isUrgent));
+      }
+      if (fetches.length === 0) return undefined;
+      const isLast = isComplete || round === DRY_RUNS_MAX;
+      return Promise.all(fetches).then(() => (isLast ? undefined : runRound(round + 1)));
+    };
+    return runRound(1);
+  }
+
+  // ── Within a dry run ─────────────────────────────────────────────────────────────────────────
+
+  /** Runs a look-up up to its first missing piece. The pieces of all attempts are fetched together. */
+  attempt(lookUp: () => void): void {
+    if (!this.#dryRun || this.#clock.monotonicMs() > this.#dryRun.endMs) return;
+    this.#speed.recordLookUp();
+    try {
+      lookUp();
+    } catch (error) {
+      // The real work meets the same error, and reports it (A1).
+      if (error !== MISS) this.counts.failed++;
+    }
+  }
+
+  /** Asks for a piece whose content the dry run itself does not need. */
+  want(piece: Piece): void {
+    const run = this.#dryRun;
+    if (!run || run.wanted.has(piece.id)) return;
+    if (run.bytes > this.#wantedBytesMax) throw MISS;
+    run.wanted.set(piece.id, piece);
+    run.bytes += piece.bytes;
+  }
+
+  get wantedBytes(): number {
+    return this.#dryRun?.bytes ?? 0;
+  }
+
+  #runDry(lookUp: () => void): DryRun {
+    const endMs = this.#clock.monotonicMs() + DRY_RUN_MS_MAX;
+    const run: DryRun = { wanted: new Map(), bytes: 0, endMs, isComplete: true };
+    this.#dryRun = run;
+    this.attempt(lookUp);
+    this.#dryRun = undefined;
+    return run;
+  }
+
+  #fetch(piece: Piece, isUrgent: boolean): Promise<void> {
+    const { id, bytes } = piece;
+    this.#speed.recordFetch();
+    const done = this.#queue.run(async () => {
+      try {
+        const content = await piece.fetch();
+        this.#fetched.set(id, { content, cachedBytes: bytes + OVERHEAD_BYTES, isUsed: false });
+        this.counts.ahead++;
+      } catch {
+        // The piece may be gone. If it is still needed, the real work reports the error (A1).
+        this.counts.failed++;
+      }
+      this.#fetching.delete(id);
+    }, isUrgent);
+    this.#fetching.set(id, done);
+    return done;
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * Tells reads from the disk and reads from the kernel's cache apart, by their duration. The latter
+ * are cheaper than a hand-over to another thread.
+ *
+ *     fast ──blocking reads take too long──▶ slow ──many fetches or look-ups──▶ fast, on probation
+ */
+import type { StoreLimits } from "./store-limits.js";
+
+/** A read from the kernel's cache takes less than this. */
+const FAST_MS = 0.04;
+const FAST_MS_PER_BYTE = 0.5e-6;
+/** One read counts at most this much, because the process may have been paused. */
+const COUNTED_MS_MAX = 1;
+/** The share of `blockedMsMax` that still counts after a slow period. */
+const PROBATION_SHARE = 15 / 16;
+/** Look-ups also end a slow period, so that a store whose caches have filled makes no dry runs. */
+const LOOK_UPS_PER_FETCH = 32;
+
+export class DiskSpeed {
+  readonly #limits: StoreLimits;
+  /** The time by which recent reads have exceeded fast ones. */
+  #blockedMs = 0;
+  #fetchesLeft = 0;
+
+  constructor(limits: StoreLimits) {
+    this.#limits = limits;
+  }
+
+  get isSlow(): boolean {
+    return this.#fetchesLeft > 0;
+  }
+
+  recordBlockingRead(ms: number, bytes: number): void {
+    if (this.isSlow) return;
+    const { blockedMsMax, slowFetches } = this.#limits;
+    const excessMs = Math.min(ms - FAST_MS - bytes * FAST_MS_PER_BYTE, COUNTED_MS_MAX);
+    this.#blockedMs = Math.max(0, this.#blockedMs + excessMs);
+    if (this.#blockedMs < blockedMsMax) return;
+    this.#blockedMs = PROBATION_SHARE * blockedMsMax;
+    this.#fetchesLeft = slowFetches;
+  }
+
+  recordFetch(): void {
+    this.#fetchesLeft--;
+  }
+
+  recordLookUp(): void {
+    this.#fetchesLeft -= 1 / LOOK_UPS_PER_FETCH;
+  }
+}
