@@ -8,18 +8,29 @@ import { encodeProposals, type Entry } from "@sagong/raft";
 import { createMemoryChannel } from "@sagong/rpc";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { range } from "../src/apply/range.js";
+import { Authorization } from "../src/auth/authorization.js";
 import { LevelBackend } from "../src/backend/level-backend.js";
 import type { ClusterIdentity } from "../src/cluster/identity.js";
 import type { StoreConfig } from "../src/config/store-config.js";
 import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
-import { KvService, PutRequest, RangeRequest, TxnRequest } from "../src/gen/rpc.js";
+import { StoreError } from "../src/errors/store-error.js";
+import {
+  CompactionRequest,
+  SortOrder,
+  KvService,
+  PutRequest,
+  RangeRequest,
+  TxnRequest,
+} from "../src/gen/rpc.js";
 import { InternalRequest, RequestBatch } from "../src/gen/store.js";
 import { startMember } from "../src/member/member.js";
 import { createRaftTransport, findIdentity } from "../src/member/peer-connections.js";
 import { SPACE_BLOCK } from "../src/mvcc/backend.js";
+import { STORE_LIMITS, type StoreLimits } from "../src/mvcc/store-limits.js";
 import { createMergeLoop } from "../src/state/index-loops.js";
 import { type OpenState, openState } from "../src/state/open-state.js";
 import { TINY_LIMITS } from "../src/testing/tiny-limits.js";
+import { Watcher, type WatchSink } from "../src/watch/watcher.js";
 import { clusterConfigs, temporaryDir } from "./member-cluster.js";
 
 const kv = KvService.methods;
@@ -76,7 +87,7 @@ async function closeAll(): Promise<void> {
 }
 
 /** Starts a single member without sockets. */
-async function start(verifiedAtStartBytes = AT_START) {
+async function start(verifiedAtStartBytes = AT_START, limits: Partial<StoreLimits> = {}) {
   const failures: string[] = [];
   const member = await startMember(config, {
     identity,
@@ -90,7 +101,7 @@ async function start(verifiedAtStartBytes = AT_START) {
     defer: setImmediate,
     onFatal: (error) => failures.push(String(error)),
     isServing: () => true,
-    storeLimits: { ...TINY_LIMITS, verifiedAtStartBytes },
+    storeLimits: { ...TINY_LIMITS, verifiedAtStartBytes, ...limits },
   });
   const channel = createMemoryChannel(member.parts.services, { clock });
   closers.push(
@@ -302,5 +313,129 @@ describe("damage that a running member finds", () => {
     merges.close();
 
     await expectRebuild();
+  });
+});
+
+describe("a member with a slow disk", () => {
+  const getOf = (key: string): RangeRequest => RangeRequest.create({ key: encodeUtf8(key) });
+  const SCATTERED = KEYS.filter((_, i) => i % 20 === 10);
+
+  /** Its caches hold only the first key, whose read has made the disk count as slow. */
+  async function startCold() {
+    const limits = {
+      ...STORE_LIMITS,
+      verifiedAtStartBytes: AT_START,
+      blockedMsMax: 0,
+      slowFetches: Infinity,
+    };
+    const started = await start(AT_START, limits);
+    await started.channel.unary(kv.range, getOf("key-000"));
+    const { counts } = started.state.store.reads;
+    counts.blocking = 0;
+    const expectOnlyReadsAhead = (): void => {
+      expect(counts).toMatchObject({ blocking: 0, failed: 0 });
+      expect(counts.ahead).toBeGreaterThan(0);
+    };
+    return { ...started, expectOnlyReadsAhead };
+  }
+
+  /** Resolves when a fetch has begun. That fetch waits until the result is called. */
+  function holdNextFetch({ medium }: OpenState): Promise<() => void> {
+    return new Promise((onHeld) => {
+      vi.spyOn(medium, "fetch").mockImplementationOnce(async (...args) => {
+        await new Promise<void>((release) => onHeld(release));
+        return await medium.fetch(...args);
+      });
+    });
+  }
+
+  it.each([
+    ["ascending", SortOrder.NONE, KEYS],
+    ["descending", SortOrder.DESCEND, KEYS.toReversed()],
+  ])("reads ahead for a long %s range", async (_, sortOrder, keys) => {
+    const { channel, expectOnlyReadsAhead } = await startCold();
+    const { kvs } = await channel.unary(kv.range, { ...ALL_KEYS, sortOrder });
+    expect(kvs.map(({ value }) => decodeUtf8(value))).toEqual(keys.map(valueOf));
+    expectOnlyReadsAhead();
+  });
+
+  it("reads ahead for writes, transactions and compactions", async () => {
+    const { state, channel, expectOnlyReadsAhead } = await startCold();
+    const { prevKv } = await channel.unary(kv.put, { ...putOf("key-100"), prevKv: true });
+    expect(prevKv?.value).toEqual(putOf("key-100").value);
+    for (const value of [
+      getOf("key-200"),
+      { ...getOf("key-30"), rangeEnd: encodeUtf8("key-31") },
+    ]) {
+      await channel.unary(
+        kv.txn,
+        TxnRequest.create({ success: [{ request: { kind: "requestRange", value } }] }),
+      );
+    }
+    await Promise.all(SCATTERED.map((key) => channel.unary(kv.put, putOf(key))));
+    await channel.unary(
+      kv.compact,
+      CompactionRequest.create({ revision: state.store.revision, physical: true }),
+    );
+    expect(state.store.operations.compactedVersions).toBe(SCATTERED.length + 1);
+    expectOnlyReadsAhead();
+  });
+
+  it.each([
+    ["old changes of all keys", "key.", 2, KEYS.length + SCATTERED.length],
+    ["old changes of a few keys", "key-020", 2, 21],
+    ["previous values", "key.", 0, SCATTERED.length],
+  ])("reads ahead for a watcher of %s", async (_, end, startRevision, expected) => {
+    const { state, channel, expectOnlyReadsAhead } = await startCold();
+    // The placement of a watcher would read these pages on the main thread.
+    await channel.unary(kv.range, { ...ALL_KEYS, keysOnly: true });
+    let events = 0;
+    const sink: WatchSink = {
+      isFull: false,
+      offer: (_watcher, { changes }) => (events += changes.length) > 0,
+      flush: () => {},
+      onCompacted: () => {},
+    };
+    const filters = { prevKv: true, noPut: false, noDelete: false };
+    state.watchable.create(
+      new Watcher({ range: { start: "key-", end }, startRevision, sink, ...filters }),
+    );
+    await Promise.all(SCATTERED.map((key) => channel.unary(kv.put, putOf(key))));
+    await vi.waitFor(() => expect(events).toBe(expected), { timeout: 10_000 });
+    expectOnlyReadsAhead();
+  });
+
+  it("serves others while a read waits, and then answers from the later state", async () => {
+    const { state, channel } = await startCold();
+    const held = holdNextFetch(state);
+    const waiting = channel.unary(kv.range, getOf("key-100"));
+    const release = await held;
+    await channel.unary(kv.range, getOf("key-000"));
+    await channel.unary(kv.put, putOf("key-100"));
+    release();
+    expect(await waiting).toMatchObject({
+      header: { revision: state.store.revision },
+      kvs: [{ version: 2 }],
+    });
+  });
+
+  it("checks the permission again after the wait", async () => {
+    const { state, channel } = await startCold();
+    const held = holdNextFetch(state);
+    const waiting = channel.unary(kv.range, getOf("key-100"));
+    const release = await held;
+    vi.spyOn(state.auth, "isEnabled", "get").mockReturnValue(true);
+    vi.spyOn(Authorization.prototype, "checkRange").mockImplementation(() => {
+      throw new StoreError("permissionDenied");
+    });
+    release();
+    await expect(waiting).rejects.toThrow("permission denied");
+  });
+
+  it("reads on the main thread after a fetch has failed", async () => {
+    const { state, channel } = await startCold();
+    vi.spyOn(state.medium, "fetch").mockResolvedValue(undefined);
+    expect((await channel.unary(kv.range, getOf("key-100"))).count).toBe(1);
+    expect(state.store.reads.counts).toMatchObject({ blocking: 1, failed: 1 });
   });
 });

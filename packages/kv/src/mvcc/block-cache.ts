@@ -56,6 +56,8 @@ export class BlockCache {
       return this.#readAgain.set(key, item);
     }
     this.#candidates.set(key, { cachedBytes, isUsed: false });
+    // Otherwise the new block would leave first, if a long range has used all others twice.
+    item.isUsed = true;
     this.#readOnce.set(key, item);
   }
 

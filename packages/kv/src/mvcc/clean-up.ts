@@ -153,8 +153,9 @@ function forEachSuperseding(
   const head = new VersionHead(block.bytes);
   for (let i = 0; i < block.count; i++) {
     const revision = block.revisionAt(i);
-    if (!next || revision.main > target) return;
-    if (compareRevisions(revision, next) < 0) continue;
+    const { main } = revision;
+    if (main > target) return;
+    if (!next || compareRevisions(revision, next) < 0) continue;
     block.check(i);
     head.read(block.startAt(i), block.endAt(i));
     // The previous change of a created key is a deletion, which supersedes itself.

@@ -7,12 +7,12 @@
 import type { StoreLimits } from "./store-limits.js";
 
 /** A read from the kernel's cache takes less than this. */
-const FAST_MS = 0.04;
+const FAST_MS = 0.06;
 const FAST_MS_PER_BYTE = 0.5e-6;
 /** One read counts at most this much, because the process may have been paused. */
 const COUNTED_MS_MAX = 1;
 /** The share of `blockedMsMax` that still counts after a slow period. */
-const PROBATION_SHARE = 15 / 16;
+const PROBATION_SHARE = 1 / 2;
 /** Look-ups also end a slow period, so that a store whose caches have filled makes no dry runs. */
 const LOOK_UPS_PER_FETCH = 32;
 

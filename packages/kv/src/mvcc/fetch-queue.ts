@@ -1,8 +1,11 @@
 /** Limits the reads on other threads. */
 import type { Clock } from "@sagong/base";
 
-/** libuv's pool has four threads. One stays free for writes and syncs. */
-const RUNNING_MAX = 3;
+/**
+ * Two for each thread of libuv's pool, so that no thread waits for the event loop. The pool works in
+ * order, so a write or sync of the log finds at most four reads queued before it.
+ */
+const RUNNING_MAX = 8;
 const WAITING_MAX = 16_384;
 
 interface Task {

@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest";
+import { DiskReads, type Piece } from "./disk-reads.js";
+import { STORE_LIMITS } from "./store-limits.js";
+
+function open() {
+  const disk = { nowMs: 0, readMs: 0.01, fetched: [] as string[] };
+  const reads = new DiskReads(STORE_LIMITS, { monotonicMs: () => disk.nowMs });
+  const pieceOf = (id: string): Piece => ({
+    id,
+    bytes: 4_096,
+    read: () => (disk.nowMs += disk.readMs),
+    fetch: async () => disk.fetched.push(id),
+  });
+  const block = (count: number, readMs: number): void => {
+    disk.readMs = readMs;
+    for (let i = 0; i < count; i++) reads.take(pieceOf("blocking"));
+  };
+  const fetch = async (id: string, isUrgent = false): Promise<void> =>
+    await reads.readAhead(() => reads.want(pieceOf(id)), isUrgent);
+  return { disk, reads, block, fetch };
+}
+
+describe("DiskReads", () => {
+  it("reads ahead after several slow reads, but not after one pause", () => {
+    const { reads, block } = open();
+    block(1, 500);
+    block(1_000, 0.01);
+    expect(reads.isSlow).toBe(false);
+    block(40, 0.2);
+    expect(reads.isSlow).toBe(true);
+  });
+
+  it("stops its dry runs once they miss nothing, and resumes them after two slow reads", () => {
+    const { reads, block } = open();
+    block(4, 5);
+    for (let i = 0; i < 200_000; i++) void reads.readAhead(() => {});
+    expect(reads.isSlow).toBe(false);
+    block(2, 5);
+    expect(reads.isSlow).toBe(true);
+  });
+
+  it("fetches each piece once, a few at a time, and urgent ones first", async () => {
+    const { disk, reads, block, fetch } = open();
+    block(4, 5);
+    const waits = Array.from({ length: 100 }, (_, i) => fetch(String(i % 50)));
+    const running = disk.fetched.length;
+    expect(running).toBeLessThan(20);
+    disk.nowMs += 7;
+    expect(reads.stalledMs).toBe(7);
+    await Promise.all([...waits, fetch("urgent", true)]);
+    expect([disk.fetched.length, disk.fetched[running], reads.stalledMs]).toEqual([
+      51,
+      "urgent",
+      0,
+    ]);
+  });
+});
