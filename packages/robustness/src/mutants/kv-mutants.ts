@@ -243,6 +243,17 @@ export const KV_MUTANTS: readonly Mutant[] = [
     hints: { faults: ["process"] },
   },
   {
+    name: "fetched-page-is-mistaken",
+    class: "own: index",
+    mistake: "a page that was read ahead is taken for the page at the same offset of another run",
+    file: `${KV}/mvcc/keys/run-pages.ts`,
+    edits: [
+      { find: "${file} ${pointer.offset} ${pointer.checksum | 0}", replace: "${pointer.offset}" },
+    ],
+    expects: ["rebuilt-as-served", "linearizable"],
+    hints: { faults: ["process"] },
+  },
+  {
     name: "answers-before-catching-up",
     class: "own: rebuild",
     mistake: "a member that has just started answers serializable reads and watches at once",
