@@ -156,7 +156,7 @@ export class KvRequests implements KvApi {
     };
     checkAccess();
     const lookUp = (): void => lookUpTxn(store, request);
-    return whenFetched(this.#parts, { lookUp, checkAccess }, () => {
+    return whenFetched(this.#parts, { lookUp, checkAccess, caller }, () => {
       const header = this.#parts.header();
       return readInSlices<TxnResponse, TxnAnswer>(this.#parts, {
         steps: applier.keys.evaluateReadOnly(request, { hidden }),
@@ -314,7 +314,7 @@ export class KvRequests implements KvApi {
   ): RangeAnswer | Promise<RangeAnswer> {
     const lookUp = (): void => lookUpRange(this.#parts.store, request, hidden);
     const checkAccess = (): void => this.#checkRead(request, request.revision, caller);
-    return whenFetched(this.#parts, { lookUp, checkAccess }, () =>
+    return whenFetched(this.#parts, { lookUp, checkAccess, caller }, () =>
       this.#rangeNow(request, hidden, caller),
     );
   }

@@ -12,6 +12,12 @@ interface SlicedRead<Result, Answer> {
   readonly answer: (result: Result) => Answer | Promise<Answer>;
 }
 
+interface FetchedRead {
+  readonly lookUp: () => void;
+  readonly checkAccess: () => void;
+  readonly caller: { readonly signal?: AbortSignal | undefined } | undefined;
+}
+
 export function readInSlices<Result, Answer>(
   parts: ReadableState & LargeRangeDependencies,
   read: SlicedRead<Result, Answer>,
@@ -46,13 +52,14 @@ async function readInLaterTurns<Result, Answer>(
  */
 export function whenFetched<T>(
   parts: ReadableState & LargeRangeDependencies,
-  { lookUp, checkAccess }: { readonly lookUp: () => void; readonly checkAccess: () => void },
+  { lookUp, checkAccess, caller }: FetchedRead,
   read: () => T | Promise<T>,
 ): T | Promise<T> {
   const fetched = parts.store.reads.readAhead(lookUp);
   if (!fetched) return read();
   return fetched.then(() =>
     whenReadable(parts, () => {
+      caller?.signal?.throwIfAborted();
       checkAccess();
       return read();
     }),
