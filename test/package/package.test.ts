@@ -70,7 +70,7 @@ describe("npm pack", () => {
   });
 
   it("has cacheable scripts with the same exports as their modules", async () => {
-    const modules = readdirSync(join(root, "dist/chunks")).map((name) => `./chunks/${name}`);
+    const modules = listChunks().map((name) => `./chunks/${name}`);
     expect(modules.length).toBeGreaterThan(100);
     expect(await findScriptLoadDifferences(join(root, "dist"), modules)).toEqual([]);
   });
@@ -80,7 +80,7 @@ describe("npm pack", () => {
     const { withSharedShapes } = (await import(script)) as {
       readonly withSharedShapes: (code: string) => string;
     };
-    const others = readdirSync(join(root, "dist/chunks")).filter((name) => {
+    const others = listChunks().filter((name) => {
       const code = readFileSync(join(root, "dist/chunks", name), "utf8");
       return withSharedShapes(code.replaceAll("...undefined, ", "")) !== code;
     });
@@ -167,6 +167,13 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
     expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
   });
 });
+
+/** Omits the programs of worker threads, which only Node's own loader reads. */
+function listChunks(): readonly string[] {
+  return readdirSync(join(root, "dist/chunks")).filter(
+    (name) => !/^\w+-worker-\w+\.js$/.test(name),
+  );
+}
 
 async function runDeployment(user: FreshInstall): Promise<void> {
   const cluster = new LocalCluster(
