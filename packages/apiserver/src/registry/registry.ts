@@ -16,6 +16,7 @@ import {
   type ObjectList,
   type Pause,
   type Resource,
+  RESOURCE_QUOTAS,
   ResourceCatalogue,
   runWithPauses,
   type ServedDefinition,
@@ -58,7 +59,12 @@ import { findObject, type ReadRequest } from "./read-object.js";
 import { Transaction } from "./transaction.js";
 import { type ObjectUpdate, updateObject } from "./update-object.js";
 import { VisibleVersions } from "./visible-versions.js";
-import { type RegistryEvent, watchObjects, type WatchQuery } from "./watch-objects.js";
+import {
+  REACH_LIMIT_MS,
+  type RegistryEvent,
+  watchObjects,
+  type WatchQuery,
+} from "./watch-objects.js";
 import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
 
 export interface RegistryDependencies {
@@ -276,6 +282,12 @@ export class Registry {
     return [...this.#caches.values()].every((cache) => cache.isReady);
   }
 
+  /** Waits until the started caches have reached these versions, by storage folder. */
+  async waitForCaches(versions: ReadonlyMap<string, number>): Promise<void> {
+    for (const [folder, version] of versions)
+      await this.#caches.get(folder)?.waitForVersion(version, REACH_LIMIT_MS);
+  }
+
   /** The size of a stored object. Undefined if it is not cached. Starts no cache. */
   storedBytesOf(resource: Resource, key: ObjectKey): number | undefined {
     const kind = this.catalogue.find(resource);
@@ -428,6 +440,18 @@ export class Registry {
     const admitted = await admission.admit({ ...sent, object }, this.#writes);
     await admission.validate({ ...sent, object: admitted }, this.#writes);
     return admitted;
+  }
+
+  /** Whether a webhook, a policy or a quota may apply to writes of whole objects in a namespace. */
+  async hasDynamicAdmission(
+    operation: "create" | "update",
+    kind: KindDefinition,
+    namespace: string | undefined,
+  ): Promise<boolean> {
+    const object = { metadata: { namespace } };
+    const request = { operation, kind, object, before: undefined, context: SERVER_CONTEXT };
+    if (await this.#writes.admission.hasRules(request, this.#writes)) return true;
+    return (await this.#writes.list(RESOURCE_QUOTAS, namespace)).length > 0;
   }
 
   change(change: ObjectUpdate): Promise<KubeObject> {

@@ -24,6 +24,7 @@ import { openCertificates } from "./parts/open-certificates.js";
 import { openListeners } from "./parts/open-listeners.js";
 import { openRegistry } from "./parts/open-registry.js";
 import { openStorage } from "./parts/open-storage.js";
+import { openWriteWorkers } from "./parts/open-write-workers.js";
 import { createPartChecks } from "./parts/part-checks.js";
 import { serverNetwork } from "./parts/server-network.js";
 import { serveResourceMetrics } from "./resource-metrics.js";
@@ -76,7 +77,9 @@ async function openApiServer(
   const audit = options.audit && openAudit(options.audit, dependencies);
   opened.add(() => audit?.close());
   const storage = await openStorage(options, dependencies);
-  const base = { ...dependencies, ...network, ...storage, nodeClient };
+  const workers = openWriteWorkers(options, { ...dependencies, ...storage });
+  opened.add(() => workers?.close());
+  const base = { ...dependencies, ...network, ...storage, nodeClient, workers };
   const { registry, webhooks, access } = await openRegistry(options, base);
   const local = { ...base, registry, client: new InProcessClient({ ...base, registry }) };
   const authentication = await openAuthentication(methods, { ...local, pkiDir, clusterCa: pki.ca });

@@ -1,4 +1,4 @@
-/** A store with a single member in the test's process. It is reached without a socket. */
+/** A store with a single member in the test's process. Its own client needs no socket. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import type { Channel } from "@sagong/rpc";
 
 export interface OneMemberStore {
   readonly client: EtcdClient;
+  readonly urls: readonly string[];
   /** Creates a channel for a separate client. */
   memoryChannel(): Channel;
   close(): Promise<void>;
@@ -23,6 +24,7 @@ export async function openOneMemberStore(): Promise<OneMemberStore> {
   const client = createEtcdClient({ channels: [store.memoryChannel()] }, { clock });
   return {
     client,
+    urls: store.clientUrls,
     memoryChannel: () => store.memoryChannel(),
     close: async () => {
       await client.close();

@@ -1,6 +1,6 @@
 /**
- * All security-related flags of `sagong apiserver`. `sagong start` and similar commands pass them
- * on, so they apply wherever the API server runs. Their names are those of kube-apiserver.
+ * The flags of `sagong apiserver` for security and load. `sagong start` and similar commands pass
+ * them on, so they apply wherever the API server runs. Most names are those of kube-apiserver.
  */
 import {
   AdmissionSettingsError,
@@ -12,8 +12,8 @@ import {
   type StartApiServerOptions,
 } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
-import type { Command as Program } from "commander";
-import { parseBooleanFlag, readFlagValue } from "../command-line.js";
+import { type Command as Program, InvalidArgumentError } from "commander";
+import { parseBooleanFlag, readFlagValue, parseWholeNumber } from "../command-line.js";
 import {
   addServerPolicyFlags,
   type ServerPolicyFlags,
@@ -30,6 +30,7 @@ interface Flags extends ServerPolicyFlags {
   readonly enableAdmissionPlugins?: readonly string[];
   readonly disableAdmissionPlugins?: readonly string[];
   readonly allowPrivileged: boolean;
+  readonly writeWorkers?: number;
   /** Configurations by plug-in name. */
   readonly admissionControlConfigFile?: ReadonlyMap<string, unknown>;
 }
@@ -44,6 +45,7 @@ export type ClusterSettings = Pick<
   | "encryption"
   | "isFair"
   | "limits"
+  | "writeWorkers"
 >;
 
 export function addClusterFlags(program: Program): Program {
@@ -63,7 +65,12 @@ export function addClusterFlags(program: Program): Program {
       "AdmissionConfiguration with the settings of admission plug-ins",
       (path) => read(() => readAdmissionFile(path)),
     )
-    .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true);
+    .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true)
+    .option(
+      "--write-workers <n>",
+      "API server threads for writes of workloads; 0: none (default: 2 under heavy load, with 4 cores or more)",
+      parseWorkerCount,
+    );
   return addServerPolicyFlags(addAuthorizationFlags(addAuthenticationFlags(program)));
 }
 
@@ -82,6 +89,7 @@ export function clusterSettings(program: Program): ClusterSettings | string {
     return {
       admission,
       authentication,
+      writeWorkers: flags.writeWorkers,
       ...authorizationOf(program),
       ...serverPolicySettings(flags),
     };
@@ -89,6 +97,14 @@ export function clusterSettings(program: Program): ClusterSettings | string {
     if (!SETTINGS_ERRORS.some((type) => error instanceof type)) throw error;
     return errorText(error);
   }
+}
+
+const WORKERS_MAX = 16;
+
+function parseWorkerCount(text: string): number {
+  const count = parseWholeNumber(text);
+  if (count <= WORKERS_MAX) return count;
+  throw new InvalidArgumentError(`Expected 0 to ${WORKERS_MAX}.`);
 }
 
 const SETTINGS_ERRORS = [

@@ -46,6 +46,7 @@ export function mutatingWebhooks(dependencies: WebhookPluginDependencies): Admis
   return {
     name: MUTATING,
     ...ALWAYS,
+    findRules: (request, reader) => hooks.of(request, reader),
     admit: (request, reader) => {
       const concerned = hooks.of(request, reader);
       if (concerned instanceof Promise)
@@ -63,6 +64,7 @@ export function validatingWebhooks(dependencies: WebhookPluginDependencies): Adm
   return {
     name: "ValidatingAdmissionWebhook",
     ...ALWAYS,
+    findRules: (request, reader) => hooks.of(request, reader),
     validate: (request, reader) => {
       const concerned = hooks.of(request, reader);
       if (concerned instanceof Promise)

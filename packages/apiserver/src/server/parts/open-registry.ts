@@ -23,12 +23,14 @@ import { WebhookClient } from "../../webhook/webhook-client.js";
 import { AccessControl } from "../access-control.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
 import { connectToService } from "../proxy/connect-to-service.js";
+import type { WriteWorkers } from "../workers/write-workers.js";
 import type { PartDependencies } from "./closers.js";
 import type { OpenedStorage } from "./open-storage.js";
 
 export interface RegistryDependencies extends PartDependencies, OpenedStorage {
   readonly ranges: ServiceRanges;
   readonly nodeClient: NodeClient;
+  readonly workers?: WriteWorkers | undefined;
 }
 
 export interface OpenedRegistry {
@@ -63,7 +65,10 @@ export async function openRegistry(
     newUid,
     pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
-    recordAuthor: (...write) => history.recordAuthor(...write),
+    recordAuthor: (kind, version, context) => {
+      history.recordAuthor(kind, version, context);
+      dependencies.workers?.recordWrite(kind, version);
+    },
     namespaceCreatedAt: (name) => history.past.findCreateRevision(objectKey(NAMESPACE, { name })),
     storeProblem: () => findWriteRefusal(store),
     authorizer: access.authorizer,

@@ -1,21 +1,12 @@
 /** Opens the storage of objects: the client of the store, encryption, history and compaction. */
-import { loadSchema } from "@sagong/api/load-schema";
-import { ServerSchema } from "@sagong/api/schema";
-import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { History, KEPT_MS } from "../../history/history.js";
 import { Compactor } from "../../storage/compactor.js";
 import { reloadEncryption } from "../../storage/encryption/reload-configuration.js";
-import { KvStorage } from "../../storage/kv-storage.js";
-import { LeaseManager } from "../../storage/lease-manager.js";
-import { ObjectCodec } from "../../storage/object-codec.js";
-import { WriteBatcher } from "../../storage/write-batcher.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
+import { type ConnectedStorage, connectStorage } from "../connect-storage.js";
 import type { PartDependencies } from "./closers.js";
 
-export interface OpenedStorage {
-  readonly store: EtcdClient;
-  readonly schema: ServerSchema;
-  readonly storage: KvStorage;
+export interface OpenedStorage extends ConnectedStorage {
   readonly history: History;
 }
 
@@ -30,23 +21,9 @@ export async function openStorage(
   const encrypted =
     options.encryption && (await reloadEncryption(options.encryption, { clock, logger, metrics }));
   opened.add(() => encrypted?.close());
-  const store = createEtcdClient(
-    options.storeChannels
-      ? { channels: options.storeChannels, prefersLeader: true }
-      : {
-          prefersLeader: true,
-          endpoints: options.storeEndpoints ?? [],
-          transport: options.transport,
-          ...(options.storeTls ? { tls: options.storeTls } : {}),
-        },
-    { clock },
-  );
+  const encryption = encrypted?.encryption;
+  const { store, schema, storage } = connectStorage(options, { clock, encryption });
   opened.add(() => store.close());
-  const schema = new ServerSchema(loadSchema());
-  const { storageForm: form } = options;
-  const codec = new ObjectCodec({ schema, form, encryption: encrypted?.encryption });
-  const batcher = new WriteBatcher(clock);
-  const storage = new KvStorage(store, { batcher, leases: new LeaseManager(clock) }, codec);
   const history = new History(options.historyMs ?? KEPT_MS, {
     store,
     clock,

@@ -67,7 +67,8 @@ export async function handleTransaction(call: OuterCall): Promise<void> {
         ...call,
         notes,
         audits,
-        server: { ...server, registry: transaction.registry },
+        // A worker would store its write at once.
+        server: { ...server, registry: transaction.registry, workers: undefined },
       };
       const objects = await writeAll(requests, inner);
       const revision = dryRun === "All" ? 0 : await commitTransaction(transaction);

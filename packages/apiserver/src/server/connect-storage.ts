@@ -1,0 +1,44 @@
+/** Creates the client of the store, and the storage of objects on it. */
+import { loadSchema } from "@sagong/api/load-schema";
+import { ServerSchema } from "@sagong/api/schema";
+import type { Clock } from "@sagong/base";
+import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
+import type { Encryption } from "../storage/encryption/encryption.js";
+import { KvStorage } from "../storage/kv-storage.js";
+import { LeaseManager } from "../storage/lease-manager.js";
+import { ObjectCodec } from "../storage/object-codec.js";
+import { WriteBatcher } from "../storage/write-batcher.js";
+import type { StartApiServerOptions } from "./api-server-options.js";
+
+export interface ConnectedStorage {
+  readonly store: EtcdClient;
+  readonly schema: ServerSchema;
+  readonly storage: KvStorage;
+}
+
+/** The caller closes `store`. */
+export function connectStorage(
+  options: Pick<
+    StartApiServerOptions,
+    "storageForm" | "storeChannels" | "storeEndpoints" | "storeTls" | "transport"
+  >,
+  { clock, encryption }: { readonly clock: Clock; readonly encryption?: Encryption | undefined },
+): ConnectedStorage {
+  const store = createEtcdClient(
+    options.storeChannels
+      ? { channels: options.storeChannels, prefersLeader: true }
+      : {
+          prefersLeader: true,
+          endpoints: options.storeEndpoints ?? [],
+          transport: options.transport,
+          ...(options.storeTls ? { tls: options.storeTls } : {}),
+        },
+    { clock },
+  );
+  const schema = new ServerSchema(loadSchema());
+  const { storageForm: form } = options;
+  const codec = new ObjectCodec({ schema, form, encryption });
+  const batcher = new WriteBatcher(clock);
+  const storage = new KvStorage(store, { batcher, leases: new LeaseManager(clock) }, codec);
+  return { store, schema, storage };
+}

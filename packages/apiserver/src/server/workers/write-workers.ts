@@ -1,0 +1,141 @@
+/**
+ * Passes writes of workloads to worker threads (docs/decisions/0038). The main thread keeps
+ * connections, authentication, fairness, authorization, metrics and the watch cache.
+ *
+ * W1 A write stays on the main thread if a webhook, a policy, a quota or the audit log may apply.
+ * W2 A worker's admission sees every write that the main thread has acknowledged before the job.
+ * W3 A job runs once. If its worker ends, the client gets an error, because it may be stored.
+ */
+import { ApiError, qualifiedResource } from "@sagong/api";
+import { nodeNameOf } from "@sagong/api/access";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import { type Counter, errorText, type MetricsRegistry } from "@sagong/base";
+import type { History } from "../../history/history.js";
+import type { WriteCall, WriteDelegate } from "../resource-request.js";
+import type { WorkerSettings, WriteJob, WriteReply } from "./worker-messages.js";
+import { WriteThread, type WriteThreadDependencies } from "./write-thread.js";
+
+export interface WriteWorkersOptions {
+  readonly count: number;
+  /** The number of writes per second from which workers are used. */
+  readonly busyWrites: number;
+  readonly settings: WorkerSettings;
+}
+
+export interface WriteWorkersDependencies extends WriteThreadDependencies {
+  readonly metrics: MetricsRegistry;
+  readonly history: Pick<History, "recordAuthor">;
+}
+
+/** These resources allocate nothing and need no further rights. No worker's admission reads them. */
+const RESOURCES: ReadonlySet<string> = new Set([
+  "configmaps",
+  "cronjobs.batch",
+  "daemonsets.apps",
+  "deployments.apps",
+  "jobs.batch",
+  "pods",
+  "replicasets.apps",
+  "secrets",
+  "statefulsets.apps",
+]);
+/** Workers are used for this long after a busy second. */
+const BUSY_MS = 10_000;
+/** Minimum time between two starts of workers. */
+const RESTART_MS = 60_000;
+/** Maximum number of jobs per worker. The main thread handles further writes. */
+const JOBS_MAX = 500;
+
+export class WriteWorkers implements WriteDelegate {
+  readonly #options: WriteWorkersOptions;
+  readonly #dependencies: WriteWorkersDependencies;
+  readonly #handled: Counter;
+  #threads: WriteThread[] = [];
+  #secondEndMs = -Infinity;
+  #writesInSecond = 0;
+  #busyUntilMs = -Infinity;
+  #nextStartMs = -Infinity;
+
+  constructor(options: WriteWorkersOptions, dependencies: WriteWorkersDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+    this.#handled = dependencies.metrics.counter({
+      name: "sagong_apiserver_worker_writes_total",
+      help: "Write requests that worker threads have answered.",
+    });
+  }
+
+  async tryHandle(call: WriteCall, body: Buffer): Promise<boolean> {
+    const { resource: kind, info, request, server } = call;
+    if (isReview(kind) || !suitsWorker(kind, call)) return false;
+    const nowMs = this.#dependencies.clock.monotonicMs();
+    this.#countWrite(nowMs);
+    if (nowMs > this.#busyUntilMs) return false;
+    const operation = request.method === "POST" ? "create" : "update";
+    if (await server.registry.hasDynamicAdmission(operation, kind, info.namespace)) return false;
+    if (nowMs >= this.#nextStartMs) this.#startThreads(nowMs);
+    const thread = this.#leastBusyThread();
+    if (!thread) return false;
+    const reply = await thread.run(jobOf(call, body));
+    this.#handled.increment();
+    if (reply.version !== undefined)
+      this.#dependencies.history.recordAuthor(kind, reply.version, call);
+    sendReply(call, reply);
+    return true;
+  }
+
+  /** Call this for each write of the main thread, before it is acknowledged (W2). */
+  recordWrite(kind: KindDefinition, version: number): void {
+    for (const thread of this.#threads) thread.recordWrite(kind.storage.folder, version);
+  }
+
+  async close(): Promise<void> {
+    this.#nextStartMs = Infinity;
+    await Promise.all(this.#threads.map((thread) => thread.close()));
+  }
+
+  #countWrite(nowMs: number): void {
+    if (nowMs >= this.#secondEndMs) {
+      this.#secondEndMs = nowMs + 1_000;
+      this.#writesInSecond = 0;
+    }
+    if (++this.#writesInSecond >= this.#options.busyWrites) this.#busyUntilMs = nowMs + BUSY_MS;
+  }
+
+  #startThreads(nowMs: number): void {
+    this.#nextStartMs = nowMs + RESTART_MS;
+    this.#threads = this.#threads.filter(({ phase }) => phase !== "ended");
+    try {
+      while (this.#threads.length < this.#options.count)
+        this.#threads.push(new WriteThread(this.#options.settings, this.#dependencies));
+    } catch (error) {
+      this.#dependencies.logger.warn("cannot start a write worker", { error: errorText(error) });
+    }
+  }
+
+  #leastBusyThread(): WriteThread | undefined {
+    let best: WriteThread | undefined;
+    for (const thread of this.#threads)
+      if (thread.phase === "serving" && thread.jobCount < (best?.jobCount ?? JOBS_MAX))
+        best = thread;
+    return best;
+  }
+}
+
+function suitsWorker(kind: KindDefinition, { audit, info, user }: WriteCall): boolean {
+  if (audit || kind.custom || info.subresource !== undefined) return false;
+  // Admission of a node's writes reads pods and nodes, which each worker would then cache.
+  return RESOURCES.has(qualifiedResource(kind)) && nodeNameOf(user) === undefined;
+}
+
+function jobOf({ request: { method, url, headers }, user }: WriteCall, body: Buffer): WriteJob {
+  return { method, url, headers, user, content: body.toString("latin1") };
+}
+
+function sendReply({ response }: WriteCall, { code, headers, content, failure }: WriteReply): void {
+  if (response.headersSent) return; // The request has timed out.
+  for (const [name, values] of headers) response.setHeader(name, values);
+  if (failure) throw failure instanceof Error ? failure : ApiError.fromStatus(failure);
+  response.statusCode = code;
+  response.end(Buffer.from(content, "latin1"));
+}
