@@ -18,7 +18,7 @@ const HELP = `npm run bench -- api [flags]
   --objects N     number of small objects in the load "small" (default 150000)
   --warm-up N     number of pods to create before the measurement, while V8 compiles (default 20000)
   --seconds N     duration of the watches (default 5)
-  --before DIR    measure the build of another checkout
+  --before DIR    measure the build of another checkout. With --kube-apiserver: in the same run
   --profile DIR   write CPU profiles of the API server and the store members to DIR
   --kube-apiserver FILE
                   instead of the loads above, create and get pods in a whole cluster of
@@ -27,6 +27,8 @@ const HELP = `npm run bench -- api [flags]
   --etcd FILE     with --kube-apiserver: the etcd below it (default: the one on the PATH)
   --node FILE     with --kube-apiserver: the Node.js that runs Sagong (default: Node 26, which
                   \`npm run tools\` installs)
+  --write-workers N
+                  with --kube-apiserver: also measure Sagong with N forced write workers
   --rounds N      with --kube-apiserver: number of rounds (default 3)
   --json FILE     with --kube-apiserver: write rates, CPU times and memory to FILE
   --no-build      use the existing build`;
@@ -42,6 +44,7 @@ const { flags } = readCommandLine(HELP, {
   "kube-apiserver": { type: "string" },
   etcd: { type: "string", default: "etcd" },
   node: { type: "string", default: `${root}.tools/node-26/bin/node` },
+  "write-workers": { type: "whole" },
   rounds: { type: "whole", default: 3 },
   json: { type: "string" },
   "no-build": { type: "boolean" },
@@ -57,7 +60,8 @@ if (flags["kube-apiserver"] !== undefined) {
   if (!flags["no-build"]) await bundleProgram();
   const { compareWithKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
   const { "kube-apiserver": binary, "warm-up": warmUp, etcd, node, rounds, pods, json } = flags;
-  await compareWithKubeApiServer({ binary, etcd, node, rounds, pods, warmUp, json });
+  const others = { before: flags.before, writeWorkers: flags["write-workers"] };
+  await compareWithKubeApiServer({ binary, etcd, node, rounds, pods, warmUp, json, ...others });
   process.exit(0);
 }
 // Imported after the build, which creates these modules.

@@ -4,7 +4,7 @@
  * members without other components. They run one at a time, in alternation.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { exitWithUsageError } from "../../lib/command-line.mjs";
 import { machineFacts } from "../shared/machine.mjs";
@@ -21,9 +21,11 @@ import { startKubeApiServer, startSagong } from "./start-targets.mjs";
  * @property {number} pods number of pods in each measurement
  * @property {number} warmUp number of pods between the first measurement and the second
  * @property {string | undefined} json file for the record
+ * @property {string | undefined} before another checkout to measure, with a current bundle
+ * @property {number | undefined} writeWorkers number of forced write workers in a further setup
  *
  * @typedef {import("./measure-target.mjs").TargetResult} TargetResult
- * @typedef {{ sagong: TargetResult, peer: TargetResult }} Run
+ * @typedef {{ sagong: TargetResult, peer: TargetResult, others?: Record<string, TargetResult> }} Run
  * @typedef {ReturnType<typeof recordOf>} ApiRecord
  */
 
@@ -31,18 +33,43 @@ import { startKubeApiServer, startSagong } from "./start-targets.mjs";
 export async function compareWithKubeApiServer(options) {
   if (!existsSync(options.node))
     exitWithUsageError(`--node ${options.node}: expected a file; npm run tools installs Node 26`);
+  if (options.before !== undefined && !runsBundle(options.before))
+    exitWithUsageError(
+      `--before ${options.before}: expected a bundle that is newer than the build; run there: node scripts/build/write-program.mjs node_modules/.cache/sagong`,
+    );
   /** @type {Run[]} */
   const runs = [];
   for (let round = 1; round <= options.rounds; round++) {
     const sagong = await startAndMeasure(startSagong, options);
     const peer = await startAndMeasure(startKubeApiServer, options);
-    runs.push({ sagong, peer });
-    printFigures(`round ${round}`, summaryOf([{ sagong, peer }]));
+    /** @type {Record<string, TargetResult>} */
+    const others = {};
+    for (const [name, setup] of otherSetups(options))
+      others[name] = await startAndMeasure((_, folder) => startSagong(setup, folder), options);
+    runs.push({ sagong, peer, others });
+    printRuns(`round ${round}`, runs.slice(-1));
   }
   const record = recordOf(runs, options);
-  printFigures("median ", record);
+  printRuns("median", runs);
   if (options.json !== undefined)
     writeFileSync(options.json, `${JSON.stringify(record, undefined, 2)}\n`);
+}
+
+/** @param {string} checkout */
+function runsBundle(checkout) {
+  const timeOf = (/** @type {string} */ file) =>
+    statSync(`${checkout}/node_modules/.cache/${file}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return timeOf("sagong/program.js") > timeOf("sagong-shapes");
+}
+
+/** @param {Options} options */
+function otherSetups({ node, before, writeWorkers }) {
+  /** @type {Map<string, Parameters<typeof startSagong>[0]>} */
+  const setups = new Map();
+  if (before !== undefined) setups.set("before", { node, checkout: before });
+  if (writeWorkers !== undefined)
+    setups.set("workers", { node, flags: [`--apiserver-arg=write-workers=${writeWorkers}`] });
+  return setups;
 }
 
 /**
@@ -60,13 +87,26 @@ async function startAndMeasure(start, options) {
   }
 }
 
+/** @param {string} title @param {readonly Run[]} runs */
+function printRuns(title, runs) {
+  printFigures(`${title}  Sagong`, summaryOf(runs));
+  for (const name of Object.keys(runs[0]?.others ?? {})) {
+    const own = runs.flatMap(({ peer, others }) =>
+      others?.[name] ? { sagong: others[name], peer } : [],
+    );
+    printFigures(`${title}  Sagong (${name})`, summaryOf(own));
+  }
+}
+
 /** @param {string} title @param {ReturnType<typeof summaryOf>} summary */
 function printFigures(title, { rows, memoryMiB }) {
   const text = (/** @type {ReturnType<typeof compare>} */ one, /** @type {string} */ unit) =>
     `${one.sagong.toFixed(0)} : ${one.peer.toFixed(0)} ${unit} (${one.ratio.toFixed(2)} ×)`;
-  console.log(`${title}  Sagong : kube-apiserver`);
-  for (const { load, perSecond, cpuMicros } of rows)
-    console.log(`  ${load.padEnd(32)} ${text(perSecond, "per s")}, ${text(cpuMicros, "µs CPU")}`);
+  console.log(`${title} : kube-apiserver`);
+  for (const { load, perSecond, cpuMicros, threadMicros } of rows) {
+    const cpu = `${text(cpuMicros, "µs CPU")}, busiest thread ${text(threadMicros, "µs")}`;
+    console.log(`  ${load.padEnd(32)} ${text(perSecond, "per s")}, ${cpu}`);
+  }
   console.log(`  ${"memory of all processes".padEnd(32)} ${text(memoryMiB, "MiB")}`);
 }
 
@@ -91,6 +131,7 @@ function summaryOf(runs) {
     load,
     perSecond: compare(runs, ({ loads }) => Number(loads[load]?.perSecond)),
     cpuMicros: compare(runs, ({ loads }) => sumOf(loads[load]?.cpuMicros ?? {})),
+    threadMicros: compare(runs, ({ loads }) => Number(loads[load]?.threadMicros)),
     clientCores: compare(runs, ({ loads }) => Number(loads[load]?.clientCores)),
   }));
   return { rows, memoryMiB: compare(runs, ({ memoryMiB }) => sumOf(memoryMiB)) };

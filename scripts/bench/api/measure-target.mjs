@@ -2,6 +2,7 @@
 /** Creates and gets pods at one API server. Measures rates, CPU time and memory. Linux only. */
 import { readFileSync } from "node:fs";
 import { cpuMicros } from "../shared/clusters.mjs";
+import { watchBusiestThread } from "../shared/threads.mjs";
 import { ApiClient } from "./api-client.mjs";
 import { realisticPod } from "./realistic-pod.mjs";
 
@@ -17,6 +18,7 @@ const PODS = `${NAMESPACE}/pods`;
  * @typedef {object} LoadResult
  * @property {number} perSecond
  * @property {Record<string, number>} cpuMicros CPU time per request, by process
+ * @property {number} threadMicros CPU time per request of the busiest thread of all processes
  * @property {number} clientCores share of one core that the client used
  *
  * @typedef {object} TargetResult
@@ -73,6 +75,7 @@ function createServiceAccount(client, headers) {
  */
 async function measureLoad(target, send, count) {
   const before = readEach(target, cpuMicros);
+  const busiestMicros = watchBusiestThread([...target.processes.values()]);
   const [began, ownBefore] = [performance.now(), process.cpuUsage()];
   let next = 0;
   const worker = async () => {
@@ -84,6 +87,7 @@ async function measureLoad(target, send, count) {
   return {
     perSecond: count / (elapsedMs / 1_000),
     cpuMicros: readEach(target, (pid, name) => (cpuMicros(pid) - Number(before[name])) / count),
+    threadMicros: busiestMicros() / count,
     clientCores: (user + system) / 1_000 / elapsedMs,
   };
 }

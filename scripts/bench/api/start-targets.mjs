@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { root } from "../../lib/prepare.mjs";
 import { KubeApiServer } from "../../verify/compare/kube-apiserver.mjs";
 import { childrenOf, componentOf } from "../../verify/soak/measure.mjs";
@@ -20,11 +21,15 @@ const PORT_OFFSET = 17_000;
  * @property {() => Promise<void>} stop
  */
 
-/** @param {{ node: string }} programs @param {string} folder @returns {Promise<Target>} */
-export async function startSagong({ node }, folder) {
+/**
+ * @param {{ node: string, checkout?: string, flags?: readonly string[] }} programs
+ * @param {string} folder
+ * @returns {Promise<Target>}
+ */
+export async function startSagong({ node, checkout = root, flags = [] }, folder) {
   const words = ["start", `--data-dir=${folder}/data`, `--port-offset=${PORT_OFFSET}`];
-  const program = `${root}packages/cli/bin/sagong.mjs`;
-  const child = spawn(node, [program, ...words], {
+  const program = resolve(checkout, "packages/cli/bin/sagong.mjs");
+  const child = spawn(node, [program, ...words, ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   let said = "";
