@@ -53,7 +53,7 @@ export function checkFields(
 
 interface FieldContext {
   readonly path: string;
-  /** The Go struct that contains the field, for messages. */
+  /** The full name of the type that contains the field, for messages. */
   readonly owner: string;
   readonly done: unknown;
 }
@@ -84,15 +84,20 @@ class FieldChecker {
   }
 
   type(name: string, value: unknown, place: FieldContext): unknown {
+    if (name === typeof value) return value;
     const facts = this.#schema.typeOf(name);
     if (!facts) return this.#checkScalar(name, value, place);
-    if (!facts.fields) return this.#checkOpaque({ ...facts, name: shortName(name) }, value, place);
+    if (!facts.fields)
+      return this.#checkOpaque(
+        { name: shortName(name), type: facts.type, format: facts.format },
+        value,
+        place,
+      );
     if (!isRecord(value))
-      throw typeMismatchError(value, `struct`, { ...place, owner: place.owner || shortName(name) });
+      throw typeMismatchError(value, `struct`, { ...place, owner: place.owner || name });
     if (++this.#depth > MAX_DEPTH)
       throw new FieldTypeError(`the body is nested more than ${MAX_DEPTH} deep`);
     const result: Record<string, unknown> = {};
-    const owner = shortName(name);
     const occurrences = this.#occurrences.get(value);
     const seen = occurrences && new Set<string>();
     for (const [key, inner] of occurrences ?? Object.entries(value)) {
@@ -114,7 +119,7 @@ class FieldChecker {
       if (field && inner !== null && inner !== undefined)
         result[key] = this.#checkTypeRef(field.type, inner, {
           path,
-          owner,
+          owner: name,
           done: childOf(place.done, key),
         });
     }
@@ -129,8 +134,8 @@ class FieldChecker {
       if (!Array.isArray(value)) throw typeMismatchError(value, "slice", place);
       return value.map((item, i) =>
         this.#checkItem(type[0], item, {
-          ...place,
           path: `${place.path}[${i}]`,
+          owner: place.owner,
           done: childOf(place.done, i),
         }),
       );
@@ -146,7 +151,11 @@ class FieldChecker {
       if (key === "__proto__") throw new FieldTypeError(`the key "__proto__" is not accepted`);
       if (occurrences && Object.hasOwn(result, key))
         this.#strictErrors.push(`duplicate field "${path}"`);
-      result[key] = this.#checkItem(type, item, { ...place, path, done: childOf(place.done, key) });
+      result[key] = this.#checkItem(type, item, {
+        path,
+        owner: place.owner,
+        done: childOf(place.done, key),
+      });
     };
     const occurrences = this.#occurrences.get(value);
     if (occurrences) for (const [key, item] of occurrences) add(key, item);
@@ -162,7 +171,6 @@ class FieldChecker {
   }
 
   #checkScalar(name: string, value: unknown, place: FieldContext): unknown {
-    if (name === typeof value) return value;
     const [kind, format] = name.split(":");
     switch (kind) {
       case "string":
@@ -197,7 +205,11 @@ class FieldChecker {
 
   /** Checks types that have their own parser and appear as a single JSON value. */
   #checkOpaque(
-    facts: TypeFacts & { readonly name: string },
+    facts: {
+      readonly name: string;
+      readonly type: TypeFacts["type"];
+      readonly format: TypeFacts["format"];
+    },
     value: unknown,
     place: FieldContext,
   ): unknown {
@@ -256,7 +268,7 @@ function typeMismatchError(value: unknown, wanted: string, place: FieldContext):
 }
 
 function fieldTypeError(shown: string, wanted: string, { path, owner }: FieldContext): Error {
-  const field = path === "" ? owner : `${owner}.${path}`;
+  const field = path === "" ? shortName(owner) : `${shortName(owner)}.${path}`;
   return new FieldTypeError(
     `json: cannot unmarshal ${shown} into Go struct field ${field} of type ${wanted}`,
   );

@@ -4,7 +4,7 @@
  */
 import { isRecord } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
-import { fieldOf } from "../codec/json-tree.js";
+import { fieldOf, type Tree } from "../codec/json-tree.js";
 import { runWithoutPauses, type Steps } from "../steps.js";
 import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
 import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
@@ -78,10 +78,7 @@ function hasSameFields(given: FieldShape, a: unknown, b: unknown): boolean {
   if (a === undefined || b === undefined) return false;
   const shape = shapeOfValue(given, a, b);
   if (isRecord(a) && isRecord(b)) {
-    if (shape.type === "struct")
-      return shape.fields.every(({ name, shape: inner }) =>
-        hasSameFields(inner, fieldOf(a, name), fieldOf(b, name)),
-      );
+    if (shape.type === "struct") return hasSameStructFields(shape, a, b);
     if (shape.type === "map") {
       const names = Object.keys(a);
       return (
@@ -101,4 +98,17 @@ function hasSameFields(given: FieldShape, a: unknown, b: unknown): boolean {
         (shape.type === "set" || hasSameFields(shape.items, item, items[i])),
     )
   );
+}
+
+/** Visits only the fields that are set, which are few of a pod's possible fields. */
+function hasSameStructFields({ byName }: StructShape, a: Tree, b: Tree): boolean {
+  let unmatched = 0;
+  for (const name in a) {
+    const field = byName.get(name);
+    if (!field || a[name] === undefined) continue;
+    if (!hasSameFields(field.shape, a[name], fieldOf(b, name))) return false;
+    unmatched--;
+  }
+  for (const name in b) if (b[name] !== undefined && byName.has(name)) unmatched++;
+  return unmatched === 0;
 }

@@ -27,8 +27,23 @@ const FORM = /^([+-]?)(\d+)?(?:\.(\d*))?(?:([numkMGTPE]|[KMGTPE]i)|[eE]([+-]?\d{
 export const QUANTITY_ERROR =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
+/** Recent results. A write parses each quantity several times, and most pods use the same few. */
+const parsed = new Map<string, bigint>();
+const PARSED_MAX = 1_000;
+/** In V8, a longer text may be a slice that keeps a whole request body alive. */
+const PARSED_CHARACTERS_MAX = 12;
+
 /** The amount in nano-units, rounded up. Undefined if the text is not a quantity. */
 export function parseQuantity(text: string): bigint | undefined {
+  const known = parsed.get(text);
+  if (known !== undefined) return known;
+  const amount = computeAmount(text);
+  if (parsed.size >= PARSED_MAX) parsed.clear();
+  if (amount !== undefined && text.length <= PARSED_CHARACTERS_MAX) parsed.set(text, amount);
+  return amount;
+}
+
+function computeAmount(text: string): bigint | undefined {
   const match = text.length > MAX_QUANTITY_CHARACTERS ? null : FORM.exec(text);
   if (!match) return undefined;
   const [, sign, whole, fraction = "", suffix = "", exponent] = match;

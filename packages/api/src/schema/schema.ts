@@ -70,7 +70,7 @@ export interface SchemaFacts {
   readonly types: Readonly<Record<string, TypeFacts>>;
 }
 
-export type FieldTypes = readonly (readonly [field: string, type: TypeRef])[];
+export type FieldTypes = ReadonlyMap<string, TypeRef>;
 
 /** Kinds that every group has. Clients use them with the version of any group. */
 const COMMON: ReadonlyMap<string, string> = new Map([
@@ -120,9 +120,10 @@ export class Schema {
     if (before) return before;
     const known = this.#towards.get(wanted) ?? new Map<string, FieldTypes>();
     this.#towards.set(wanted, known);
-    const fields = Object.entries(this.typeOf(typeName)?.fields ?? {})
+    const leading = Object.entries(this.typeOf(typeName)?.fields ?? {})
       .filter(([, { type }]) => this.#reaches(type, { wanted, seen: new Set() }))
       .map(([name, { type }]) => [name, type] as const);
+    const fields = new Map(leading);
     known.set(typeName, fields);
     return fields;
   }

@@ -15,7 +15,7 @@ it("custom types can be added, replaced and removed without affecting built-in t
   const schema = new ServerSchema(loadSchema());
   const forgetFirst = schema.add(typesWith("a"));
   const name = schema.typeNameOf(KIND) ?? "";
-  expect(schema.fieldsLeadingTo(name)).toEqual([["metadata", META]]);
+  expect([...schema.fieldsLeadingTo(name)]).toEqual([["metadata", META]]);
   const forgetSecond = schema.add(typesWith("b"));
   forgetFirst();
   expect(Object.keys(schema.typeOf(name)?.fields ?? {})).toEqual(["metadata", "b"]);

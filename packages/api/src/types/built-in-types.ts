@@ -129,7 +129,7 @@ export function applyTypeDefaults<T extends object>(
 
 /** Checks every part that the kind's rules have not already checked, and adds the errors. */
 export function checkTypes({ object, ...type }: TypedObject<object>, errors: FieldErrors): void {
-  mapTypes({ ...type, wanted: CHECKED }, object, (typeName, value, at) => {
+  mapTypes({ ...type, wanted: CHECKED, isOrdered: true }, object, (typeName, value, at) => {
     TYPES.get(typeName)?.check?.(value, pathText(at), errors);
     return value;
   });

@@ -25,6 +25,8 @@ export interface TypeWalk {
    * with it are skipped.
    */
   readonly done?: object | undefined;
+  /** Whether fields are visited in the schema's order. Default: in the object's order. */
+  readonly isOrdered?: boolean;
 }
 
 export function mapTypes<T extends object>(walk: TypeWalk, object: T, change: TypeChange): T {
@@ -48,9 +50,11 @@ export function pathText(at: TypePath | undefined): string {
 class TypeMapper {
   readonly #schema: Schema;
   readonly #wanted: ReadonlySet<string> | undefined;
+  readonly #isOrdered: boolean;
   readonly #change: TypeChange;
 
-  constructor({ schema, wanted }: TypeWalk, change: TypeChange) {
+  constructor({ schema, wanted, isOrdered = false }: TypeWalk, change: TypeChange) {
+    this.#isOrdered = isOrdered;
     this.#schema = schema;
     this.#wanted = wanted;
     this.#change = change;
@@ -65,7 +69,12 @@ class TypeMapper {
     const message = this.#change(type, value, where.at);
     if (!isRecord(message)) return message;
     let changed: Record<string, unknown> | undefined;
-    for (const [key, fieldType] of this.#schema.fieldsLeadingTo(type, this.#wanted)) {
+    const fields = this.#schema.fieldsLeadingTo(type, this.#wanted);
+    if (fields.size === 0) return message;
+    // An object has few of its type's fields, and looking for a missing field is slow.
+    for (const key of this.#isOrdered ? [...fields.keys()] : Object.keys(message)) {
+      const fieldType = fields.get(key);
+      if (fieldType === undefined) continue;
       const inner = message[key];
       if (inner === undefined) continue;
       const next = this.mapValue(fieldType, inner, childPosition(where, key));
@@ -78,7 +87,8 @@ class TypeMapper {
     if (!Array.isArray(value)) return value;
     const list: readonly unknown[] = value;
     let changed: unknown[] | undefined;
-    for (const [i, item] of list.entries()) {
+    for (let i = 0; i < list.length; i++) {
+      const item = list[i];
       const next = this.mapValue(type, item, childPosition(where, i));
       if (next !== item) (changed ??= [...list])[i] = next;
     }

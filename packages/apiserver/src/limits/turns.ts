@@ -14,6 +14,8 @@ import type { Clock } from "@sagong/base";
  * they almost never wait.
  */
 const SLICE_MS = 10;
+/** Slices that start within this time share one reading of the CPU time, which is a system call. */
+const CPU_READING_MS = 4;
 
 /**
  * After a step that takes this long, the queue pauses for a tenth of the step's duration. Other
@@ -46,6 +48,7 @@ export class TimeSliceScheduler implements Turns {
   /** Start of the current slice. Undefined between slices. */
   #startMs: number | undefined;
   #startCpuMs = 0;
+  #cpuReadMs = -Infinity;
   #isScheduled = false;
 
   constructor(clock: Pick<Clock, "monotonicMs" | "schedule">, cpuMs: () => number = processCpuMs) {
@@ -71,6 +74,8 @@ export class TimeSliceScheduler implements Turns {
 
   #startSlice(): void {
     this.#startMs = this.#clock.monotonicMs();
+    if (this.#startMs < this.#cpuReadMs + CPU_READING_MS) return;
+    this.#cpuReadMs = this.#startMs;
     this.#startCpuMs = this.#cpuMs();
   }
 

@@ -107,6 +107,7 @@ export function requestVerb(
 }
 
 export function decodeSegment(segment: string): string {
+  if (!segment.includes("%")) return segment;
   try {
     return decodeURIComponent(segment);
   } catch (error) {
