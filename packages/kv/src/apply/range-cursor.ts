@@ -307,7 +307,7 @@ export class RangeCursor {
 
   #takeSorted(sorter: KeySorter): void {
     const sorted = (this.#sorted ??= []);
-    while (sorted.length > 0 && this.#tryCountKey()) this.#takeKey(sorted.shift() as string); // It has a key.
+    while (sorted.length > 0 && this.#tryCountKey()) this.#takeKey(sorted.shift() as string); // Not empty.
     while (this.#tryCountKey()) {
       if (sorter.sortOne()) continue;
       const key = sorter.takeFirst();

@@ -30,6 +30,8 @@ export interface Databases {
   syncNames(dir: string): Promise<void>;
   /** Sagong's files in a database's folder. They are renamed and removed with the folder. */
   files(dir: string): DatabaseFiles;
+  /** See `Backend.deviceReads`. */
+  deviceReads?(): number | undefined;
 }
 
 /** Our own files in a database's folder. LevelDB does not touch files whose names are not in its own format. */

@@ -131,6 +131,10 @@ export class LevelBackend implements StateMedium {
     return this.#options.space;
   }
 
+  get deviceReads(): number | undefined {
+    return this.#options.databases.deviceReads?.();
+  }
+
   get indexFiles(): IndexFiles {
     return this.#folder.indexFiles;
   }

@@ -41,6 +41,7 @@ export const levelDatabases: Databases = {
   syncContents,
   syncNames: (dir) => syncPath(dirname(dir)),
   files: nodeDatabaseFiles,
+  deviceReads: () => (process.platform === "linux" ? process.resourceUsage().fsRead : undefined),
 };
 
 async function openDatabase(

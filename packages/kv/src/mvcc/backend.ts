@@ -17,6 +17,8 @@ export interface Backend {
   /** Makes `writer` add its own writes to every batch from now on. Replaces the previous writer. */
   join(writer: DeferredWriter): void;
   readonly indexFiles: IndexFiles;
+  /** A count that grows when the process reads past the kernel's cache. Undefined if it is unknown. */
+  readonly deviceReads?: number | undefined;
   /** Undefined if the space is unlimited. */
   readonly space?: BackendSpace | undefined;
 }

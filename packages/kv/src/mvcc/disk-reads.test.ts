@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { DiskReads, type Piece } from "./disk-reads.js";
 import { STORE_LIMITS } from "./store-limits.js";
 
-function open() {
+function open(backend: { deviceReads?: number } = {}) {
   const disk = { nowMs: 0, readMs: 0.01, fetched: [] as string[] };
-  const reads = new DiskReads(STORE_LIMITS, { monotonicMs: () => disk.nowMs });
+  const reads = new DiskReads(STORE_LIMITS, { monotonicMs: () => disk.nowMs }, backend);
   const pieceOf = (id: string): Piece => ({
     id,
     bytes: 4_096,
@@ -35,6 +35,18 @@ describe("DiskReads", () => {
     block(4, 5);
     for (let i = 0; i < 200_000; i++) void reads.readAhead(() => {});
     expect(reads.isSlow).toBe(false);
+    block(2, 5);
+    expect(reads.isSlow).toBe(true);
+  });
+
+  it("ignores slow reads while the kernel reads nothing from a device", () => {
+    const backend = { deviceReads: 8 };
+    const { reads, block } = open(backend);
+    block(4, 5);
+    while (reads.isSlow) void reads.readAhead(() => {});
+    block(100, 5);
+    expect(reads.isSlow).toBe(false);
+    backend.deviceReads++;
     block(2, 5);
     expect(reads.isSlow).toBe(true);
   });

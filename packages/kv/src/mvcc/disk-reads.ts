@@ -10,6 +10,7 @@
  *    snapshot can make a fetch fail, but cannot make it return outdated data.
  */
 import type { Clock } from "@sagong/base";
+import type { Backend } from "./backend.js";
 import { DiskSpeed } from "./disk-speed.js";
 import { FetchQueue } from "./fetch-queue.js";
 import { type CachedItem, PageCache } from "./page-cache.js";
@@ -57,9 +58,10 @@ export class DiskReads {
   constructor(
     limits: StoreLimits = STORE_LIMITS,
     clock: Pick<Clock, "monotonicMs"> = { monotonicMs: () => 0 },
+    backend: Pick<Backend, "deviceReads"> = {},
   ) {
     this.#clock = clock;
-    this.#speed = new DiskSpeed(limits);
+    this.#speed = new DiskSpeed(limits, backend);
     this.#queue = new FetchQueue(clock);
     this.#fetched = new PageCache(limits.fetchedBytesMax);
     this.#wantedBytesMax = limits.fetchedBytesMax / 2;

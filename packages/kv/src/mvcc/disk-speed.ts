@@ -4,6 +4,7 @@
  *
  *     fast ──blocking reads take too long──▶ slow ──many fetches or look-ups──▶ fast, on probation
  */
+import type { Backend } from "./backend.js";
 import type { StoreLimits } from "./store-limits.js";
 
 /** A read from the kernel's cache takes less than this. */
@@ -18,11 +19,14 @@ const LOOK_UPS_PER_FETCH = 32;
 
 export class DiskSpeed {
   readonly #limits: StoreLimits;
+  readonly #backend: Pick<Backend, "deviceReads">;
+  #deviceReads: number | undefined;
   /** The time by which recent reads have exceeded fast ones. */
   #blockedMs = 0;
   #fetchesLeft = 0;
 
-  constructor(limits: StoreLimits) {
+  constructor(limits: StoreLimits, backend: Pick<Backend, "deviceReads">) {
+    this.#backend = backend;
     this.#limits = limits;
   }
 
@@ -37,6 +41,10 @@ export class DiskSpeed {
     this.#blockedMs = Math.max(0, this.#blockedMs + excessMs);
     if (this.#blockedMs < blockedMsMax) return;
     this.#blockedMs = PROBATION_SHARE * blockedMsMax;
+    // A busy processor makes cached reads slow, too.
+    const { deviceReads } = this.#backend;
+    if (deviceReads !== undefined && deviceReads === this.#deviceReads) return;
+    this.#deviceReads = deviceReads;
     this.#fetchesLeft = slowFetches;
   }
 

@@ -95,7 +95,7 @@ export class MvccStore {
     this.#backend = backend;
     this.limits = { ...STORE_LIMITS, ...limits };
     this.#data = new StoredData(backend, this.limits);
-    this.reads = new DiskReads(this.limits, clock);
+    this.reads = new DiskReads(this.limits, clock, backend);
     this.#data.readThrough(this.reads);
     this.#cleanUp = new CleanUp(this.#data, backend);
     backend.join(this.#data);
