@@ -42,7 +42,7 @@ export class RecentKeys implements EntrySource {
     else {
       const history = [entry];
       if (this.#byHash.has(hash)) this.#collided.set(key, history);
- else this.#byHash.set(hash, history);
+      else this.#byHash.set(hash, history);
       this.#unsorted.push(history);
     }
     if (this.size++ === 0) this.firstRevision = main;
