@@ -81,7 +81,7 @@ export async function openReleaseCluster({
     ...access,
   });
   const [context, recorder] = [
-    new ControllerContext(around),
+    new ControllerContext({ ...around, keepsWholePods: true }),
     new EventRecorder({ component: "test" }, around),
   ];
   const controllers = [
