@@ -1,4 +1,6 @@
 import { createDecipheriv } from "node:crypto";
+import { servedKinds } from "@sagong/api";
+import { isReview } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import { ObjectCodec } from "../object-codec.js";
 import { Encryption } from "./encryption.js";
@@ -77,14 +79,28 @@ describe("Encryption", () => {
     expect(() => strict.decode(KEY, plain)).toThrow("no matching prefix found");
   });
 
-  it("reads the plain values of kinds that an earlier release did not encrypt", async () => {
+  async function encryptEverything() {
     const rules = await parseEncryptionConfiguration(`
       kind: EncryptionConfiguration
       apiVersion: apiserver.config.k8s.io/v1
       resources: [{ resources: ["*.*"], providers: [{ aesgcm: { keys: [${first}] } }] }]`);
-    const encryption = new Encryption(rules);
+    return new Encryption(rules);
+  }
+
+  it("applies the rule *.* to every kind that can be served", async () => {
+    const encryption = await encryptEverything();
+    const folders = servedKinds("api/all=true").flatMap((kind) =>
+      isReview(kind) || kind.storage.isComputed ? [] : kind.storage.folder,
+    );
+    expect(folders).toContain("leasecandidates");
+    expect(folders.filter((folder) => !encryption.encrypt(`/${folder}/a`, SECRET))).toEqual([]);
+  });
+
+  it("reads the plain values of kinds that an earlier release did not encrypt", async () => {
+    const encryption = await encryptEverything();
     const bytes = Buffer.from("{}");
-    expect(encryption.open("/devicetaintrules/a", bytes)).toEqual({ bytes, isStale: true });
+    for (const path of ["/devicetaintrules/a", "/leasecandidates/default/a"])
+      expect(encryption.open(path, bytes)).toEqual({ bytes, isStale: true });
     expect(() => encryption.open("/secrets/devicetaintrules/a", bytes)).toThrow("no matching");
   });
 

@@ -14,9 +14,21 @@ import { type StoredKind, storedKindOf } from "./stored-kinds.js";
 /** Prefix of all values that Kubernetes encrypts. */
 const ENCRYPTED = Buffer.from("k8s:enc:");
 const COLON = 0x3a;
-/** Earlier releases applied no rule to these keys. Their plain values must stay readable. */
-const ONCE_PLAIN =
-  /^\/(?:clustertrustbundles|devicetaintrules|podcertificaterequests|storageversionmigrations)\//;
+/** Earlier releases applied no rule to these folders. Their plain values must stay readable. */
+const ONCE_PLAIN = [
+  "/clustertrustbundles/",
+  "/compositepodgroups/",
+  "/devicetaintrules/",
+  "/evictionrequests/",
+  "/evictions/",
+  "/leasecandidates/",
+  "/podcertificaterequests/",
+  "/podgroups/",
+  "/resourcepoolstatusrequests/",
+  "/storageversionmigrations/",
+  "/storageversions/",
+  "/workloads/",
+];
 
 export interface DecryptedValue {
   readonly bytes: Uint8Array;
@@ -59,7 +71,7 @@ export class Encryption {
     if (!isEncrypted(bytes)) {
       const at = providers.findIndex(({ prefix }) => prefix === "");
       if (at >= 0 || providers.length === 0) return { bytes, isStale: at > 0 };
-      if (ONCE_PLAIN.test(key)) return { bytes, isStale: true };
+      if (ONCE_PLAIN.some((folder) => key.startsWith(folder))) return { bytes, isStale: true };
       throw decryptionError(key, "no matching prefix found");
     }
     const value = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -2,8 +2,8 @@
  * Finds the kind that belongs to a store key. Encryption rules refer to the kind, and Kubernetes
  * expects the kind in encrypted values.
  */
-import { apiVersionOf } from "@sagong/api";
-import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
+import { apiVersionOf, servedKinds } from "@sagong/api";
+import { isReview } from "@sagong/api/kinds";
 
 export interface StoredKind {
   readonly group: string;
@@ -26,7 +26,7 @@ export function storedKindOf(key: string): StoredKind | undefined {
 
 function builtInFolders(): ReadonlyMap<string, StoredKind> {
   const folders = new Map<string, StoredKind>();
-  for (const kind of BUILT_IN_KINDS) {
+  for (const kind of servedKinds("api/all=true")) {
     // A kind that is stored as another kind uses the other kind's folder.
     if (isReview(kind) || kind.storage.isComputed || kind.storage.form) continue;
     const { group, resource, storage } = kind;
