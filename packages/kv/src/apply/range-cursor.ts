@@ -57,6 +57,8 @@ export const TAG_KVS: number = (2 << 3) | 2;
  */
 const STEP_KEYS = 256;
 const STEP_BYTES = 256 * 1024;
+/** Bytes that one wait for the disk fetches. Each wait lasts until all earlier fetches have begun. */
+const WAIT_BYTES = 8 * STEP_BYTES;
 /** Holds a pair without its value until it is copied. Longer keys get memory of their own. */
 const SCRATCH = new Uint8Array(1024);
 
@@ -175,9 +177,11 @@ export class RangeCursor {
   lookUp(): void {
     const { index, log, reads } = this.#store;
     const { keysOnly, sortTarget } = this.#request;
-    const bytesMax = reads.wantedBytes + STEP_BYTES;
+    const before = reads.wantedBytes;
+    const isFull = (): boolean =>
+      reads.wantedBytes - before >= (reads.shouldLookFurther ? WAIT_BYTES : STEP_BYTES);
     for (const key of this.#sorted ?? []) {
-      if (reads.wantedBytes >= bytesMax) return;
+      if (isFull()) return;
       const entry = index.findExisting(key, this.#upTo);
       if (entry && !keysOnly) log.want(entry);
     }
@@ -187,7 +191,7 @@ export class RangeCursor {
     let pairs = this.#sorter ? this.#fetch - this.#count : this.#limit - this.#taken;
     let keys = 0;
     index.forEach({ start: this.#next, end: this.#range.end }, this.#upTo, (_key, entry) => {
-      if (keys++ === STEP_KEYS || reads.wantedBytes >= bytesMax) return true;
+      if (keys++ === STEP_KEYS || isFull()) return true;
       if (!entry || entry.version === 0 || !this.#matches(entry)) return false;
       if (pairs-- > 0 && needsValues) log.want(entry);
       return endsAtLimit && pairs <= 0;

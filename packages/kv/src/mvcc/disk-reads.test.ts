@@ -17,7 +17,7 @@ function open(backend: { deviceReads?: number } = {}) {
   };
   const fetch = async (id: string, isUrgent = false): Promise<void> =>
     await reads.readAhead(() => reads.want(pieceOf(id)), isUrgent);
-  return { disk, reads, block, fetch };
+  return { disk, reads, block, fetch, pieceOf };
 }
 
 describe("DiskReads", () => {
@@ -49,6 +49,21 @@ describe("DiskReads", () => {
     backend.deviceReads++;
     block(2, 5);
     expect(reads.isSlow).toBe(true);
+  });
+
+  it("lets a long read look further only if it must wait and the queue is short", async () => {
+    const { reads, block, fetch, pieceOf } = open();
+    block(4, 5);
+    const answers: boolean[] = [];
+    const ask = async (id: string) =>
+      await reads.readAhead(() => {
+        reads.want(pieceOf(id));
+        answers.push(reads.shouldLookFurther);
+      });
+    await ask("first");
+    await ask("first");
+    await Promise.all([...Array.from({ length: 300 }, (_, i) => fetch(String(i))), ask("second")]);
+    expect(answers).toEqual([true, false, false]);
   });
 
   it("fetches each piece once, a few at a time, and urgent ones first", async () => {

@@ -30,12 +30,16 @@ interface DryRun {
   readonly endMs: number;
   /** False if a look-up has stopped at a missing piece. */
   isComplete: boolean;
+  /** Whether a wanted piece has not been fetched yet. */
+  mustWait: boolean;
 }
 
 /** Each level of each run of the index may need a dry run of its own. */
 const DRY_RUNS_MAX = 64;
 /** A dry run cannot pause, and one transaction may have thousands of ranges. */
 const DRY_RUN_MS_MAX = 20;
+/** With more fetches, pieces for later steps could be evicted before they are used. */
+const CROWDED_FETCHES = 256;
 /** Approximate memory of a fetched piece besides its bytes. */
 const OVERHEAD_BYTES = 300;
 /** Created once, because a stack trace costs more than the look-up. */
@@ -143,6 +147,12 @@ export class DiskReads {
     if (run.bytes > this.#wantedBytesMax) throw MISS;
     run.wanted.set(piece.id, piece);
     run.bytes += piece.bytes;
+    run.mustWait ||= !this.#fetched.get(piece.id);
+  }
+
+  /** Whether a long read should also ask for its later steps, because it has to wait anyway. */
+  get shouldLookFurther(): boolean {
+    return this.#dryRun?.mustWait === true && this.#fetching.size < CROWDED_FETCHES;
   }
 
   get wantedBytes(): number {
@@ -151,7 +161,7 @@ export class DiskReads {
 
   #runDry(lookUp: () => void): DryRun {
     const endMs = this.#clock.monotonicMs() + DRY_RUN_MS_MAX;
-    const run: DryRun = { wanted: new Map(), bytes: 0, endMs, isComplete: true };
+    const run: DryRun = { wanted: new Map(), bytes: 0, endMs, isComplete: true, mustWait: false };
     this.#dryRun = run;
     this.attempt(lookUp);
     this.#dryRun = undefined;
