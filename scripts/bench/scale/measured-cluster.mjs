@@ -16,11 +16,13 @@ const QUOTA_BYTES = 8 * 1024 ** 3;
 export class MeasuredCluster {
   #child;
   #exited;
+  #dataDir;
   /** The last sample of each process, also of those that have exited. @type {Map<number, { name: string, seconds: number }>} */
   #cpu = new Map();
 
   /** @param {string} dataDir @param {ClusterOptions} options */
   constructor(dataDir, { node, nodes, portOffset }) {
+    this.#dataDir = dataDir;
     const flags = [`--data-dir=${dataDir}`, `--port-offset=${portOffset}`, "--nodes=0"];
     const words = ["start", ...flags, `--simulated-nodes=${nodes}`];
     this.#child = spawn(node, [`${root}packages/cli/bin/sagong.mjs`, ...words], {
@@ -45,6 +47,16 @@ export class MeasuredCluster {
   /** Number of processes that replaced one with the same name. */
   get restarts() {
     return this.#cpu.size - new Set([...this.#cpu.values()].map(({ name }) => name)).size;
+  }
+
+  /** A leader that has lost its lease reads all objects again, and does no work meanwhile. */
+  async countLostLeases() {
+    let lost = 0;
+    for (const name of ["controller-manager", "scheduler"]) {
+      const log = await readFile(`${this.#dataDir}/log/${name}.log`, "utf8");
+      lost += [...log.matchAll(/became leader/g)].length - 1;
+    }
+    return lost;
   }
 
   /** The CPU time since the start, by process. */

@@ -6,12 +6,12 @@ import { table } from "../../generate/docs/markdown.mjs";
 
 /** @param {ScaleRecord} record */
 export function reportOf(record) {
-  const { machine, size, unreadyNodes, restarts, phases } = record;
+  const { machine, size, unreadyNodes, restarts, lostLeases, phases } = record;
   const failed = phases.reduce((sum, { writes }) => sum + (writes?.failed ?? 0), 0);
   const facts = [
     `- **Run:** commit ${machine.commit} on ${machine.cores} cores, with Node ${machine.node}.`,
     `- **Size:** ${whole(size.nodes)} nodes, and ${whole(size.pods)} pods of ${whole(size.deployments)} deployments, with ${whole(size.services)} services in ${size.namespaces} namespaces. The update replaces ${whole(size.updatedPods)} pods.`,
-    `- **Faults:** ${unreadyNodes} nodes marked not ready, ${failed} failed writes, ${restarts} restarted processes.`,
+    `- **Faults:** ${unreadyNodes} nodes marked not ready, ${failed} failed writes, ${restarts} restarted processes, ${lostLeases} lost leases.`,
   ];
   return [facts.join("\n"), phaseTable(record), processTable(record)].join("\n\n");
 }

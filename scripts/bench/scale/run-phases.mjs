@@ -71,7 +71,14 @@ async function measureCluster(cluster, kubeconfig, { nodes, pods, idle, limit })
       services: apps.filter(({ hasService }) => hasService).length,
       updatedPods: updated.reduce((sum, { replicas }) => sum + replicas, 0),
     };
-    return { size, phases, unreadyNodes: user.unreadyNodes, restarts: cluster.restarts };
+    const lostLeases = await cluster.countLostLeases();
+    return {
+      size,
+      phases,
+      lostLeases,
+      unreadyNodes: user.unreadyNodes,
+      restarts: cluster.restarts,
+    };
   } finally {
     await user.close();
     await Promise.all([client.close(), proberClient.close()]);

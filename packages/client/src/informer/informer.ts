@@ -91,6 +91,8 @@ export class Informer<T extends KubeObject> {
   readonly #objects = new ObjectStore<Stored<T>>();
   #version: string | undefined;
   #hasSynced = false;
+  /** Number of objects of an unfinished list. */
+  #listed = 0;
   readonly #backoff = new Backoff(RETRY);
   /** The last logged error. Reset when a watch succeeds. */
   #reported = "";
@@ -117,6 +119,11 @@ export class Informer<T extends KubeObject> {
   /** Resolves when all objects are loaded. Handlers are called from then on. */
   synced(): Promise<void> {
     return this.#synced;
+  }
+
+  /** Number of objects in memory, including those of an unfinished list. */
+  get size(): number {
+    return this.#objects.size + this.#listed;
   }
 
   get hasSynced(): boolean {
@@ -229,8 +236,10 @@ export class Informer<T extends KubeObject> {
       else if (event.type !== "BOOKMARK") {
         const key = internText(keyText(keyOf(event.object)));
         fresh.set(key, this.#toCached(key, event.object));
+        this.#listed = fresh.size;
       } else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
         complete = true;
+        this.#listed = 0;
         this.#version = event.object.metadata.resourceVersion;
         this.#replace(fresh);
       }

@@ -5,6 +5,10 @@ export class ObjectStore<T> {
   #objects = new Map<string, T>();
   readonly #indexes = new Map<IndexDefinition<T>, ObjectIndex<T>>();
 
+  get size(): number {
+    return this.#objects.size;
+  }
+
   get(name: string): T | undefined {
     return this.#objects.get(name);
   }
