@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../clock.js";
-import { cacheGrowthPercent, growthPercent, controlGcPace } from "./collector-pace.js";
+import {
+  cacheGrowthPercent,
+  growthPercent,
+  controlGcPace,
+  serverGrowthPercent,
+} from "./collector-pace.js";
 
 const MIB = 1024 * 1024;
 
@@ -20,6 +25,10 @@ describe("growthPercent()", () => {
 
 it("cacheGrowthPercent() leaves a small heap to V8, and lets a large one grow by 30 %", () => {
   expect([40, 64, 500].map((size) => cacheGrowthPercent(size * MIB))).toEqual([0, 50, 30]);
+});
+
+it("serverGrowthPercent() lets a heap grow by about 128 MiB, and by at least 30 %", () => {
+  expect([60, 160, 500].map((size) => serverGrowthPercent(size * MIB))).toEqual([200, 80, 30]);
 });
 
 describe("controlGcPace()", () => {

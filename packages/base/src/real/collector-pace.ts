@@ -9,6 +9,7 @@
  */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import type { Clock, Timer } from "@sagong/base";
+import { countBuffersAsGrowth } from "./limit-heap-growth.js";
 
 /** Maximum garbage that a process may keep. V8 itself allows this much for a heap of the same size. */
 const GROWTH_BYTES = 128 * 1024 * 1024;
@@ -35,7 +36,9 @@ export function controlGcPace(
   let set = 0;
   let timer: Timer;
   const adjustPace = (): void => {
-    const percent = percentOf(heapBytes());
+    const bytes = heapBytes();
+    const percent = percentOf(bytes);
+    if (percent > 0 && bytes > GROWTH_BYTES) countBuffersAsGrowth();
     if (percent !== set) setFlagsFromString(`--heap-growing-percent=${percent}`);
     set = percent;
     timer = clock.schedule(LOOK_INTERVAL_MS, adjustPace);
@@ -55,15 +58,21 @@ export function controlCacheGcPace(clock: Clock): () => void {
   return controlGcPace(clock, oldGenerationBytes, cacheGrowthPercent);
 }
 
-/** The pace for an API server: that of a store while its heap is small, and then that of a cache. */
+/** The pace for an API server. Each collection delays requests, so a large heap may grow like a small one. */
 export function controlServerGcPace(clock: Clock): () => void {
-  const percentOf = (bytes: number): number => growthPercent(bytes) || cacheGrowthPercent(bytes);
-  return controlGcPace(clock, createLiveHeapReader(), percentOf);
+  return controlGcPace(clock, createLiveHeapReader(), serverGrowthPercent);
+}
+
+export function serverGrowthPercent(heapBytes: number): number {
+  return growthPercent(heapBytes) || largeGrowthPercent(heapBytes, GROWTH_BYTES);
 }
 
 export function cacheGrowthPercent(heapBytes: number): number {
-  if (heapBytes < SMALL_CACHE_BYTES) return 0;
-  return Math.max(CACHE_GROWTH_PERCENT_MIN, Math.floor((10 * CACHE_GROWTH_BYTES) / heapBytes) * 10);
+  return heapBytes < SMALL_CACHE_BYTES ? 0 : largeGrowthPercent(heapBytes, CACHE_GROWTH_BYTES);
+}
+
+function largeGrowthPercent(heapBytes: number, growthBytes: number): number {
+  return Math.max(CACHE_GROWTH_PERCENT_MIN, Math.floor((10 * growthBytes) / heapBytes) * 10);
 }
 
 /**

@@ -36,13 +36,21 @@ const EARLY_COLLECTION_PERCENT = 20;
 
 /**
  * A heap that has reached this size is collected whenever it has grown by `LARGE_GROWTH_PERCENT`.
- * `collector-pace.ts` sets the same flag, but only for heaps that stay well below this size.
+ * `collector-pace.ts` sets the same flag, to about the same value for such a heap.
  */
 const LARGE_HEAP_BYTES = 400 * 1024 * 1024;
 const LARGE_GROWTH_PERCENT = 30;
 
 /** Whether V8 can count array buffers as a part of the heap's growth. */
 const CAN_COUNT_BUFFERS = Number.parseInt(process.versions.node, 10) >= 24;
+
+/**
+ * By default, V8 also marks the whole heap after each 64 MB of array buffers. The cost of a request
+ * would then grow with the heap.
+ */
+export function countBuffersAsGrowth(): void {
+  if (CAN_COUNT_BUFFERS) setFlagsFromString("--external-memory-accounted-in-global-limit");
+}
 
 /** The process whose heap is controlled: its CPU time, and the switch for its heap. */
 export interface HeapControl {
@@ -68,9 +76,7 @@ const THIS_PROCESS: HeapControl = {
   heapBytes: () => getHeapStatistics().used_heap_size,
   setGrowthPercent: (percent) => {
     setFlagsFromString(`--heap-growing-percent=${percent}`);
-    // V8 would also mark the whole heap after each 64 MB of array buffers. The cost of a request
-    // would then grow with the heap.
-    if (CAN_COUNT_BUFFERS) setFlagsFromString("--external-memory-accounted-in-global-limit");
+    countBuffersAsGrowth();
   },
 };
 
