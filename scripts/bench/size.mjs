@@ -28,7 +28,7 @@ const HELP = `npm run bench -- size [flags]
   --no-build        use the existing build
 
 Examples:
-  npm run bench -- size --etcd etcd --value-bytes 4000 --memory-mib 768
+  npm run bench -- size --etcd etcd --value-bytes 4000 --memory-mib 1024
   npm run bench -- size --keys 30000000 --value-bytes 700 --data-dir /var/tmp/size`;
 
 const SMALL_KEYS = 1_000;

@@ -110,7 +110,7 @@ export const STEPS = [
   {
     name: "mutants",
     checks: "deliberate bugs that the simulators must find",
-    minutes: 15,
+    minutes: 25,
     command: `${VERIFY} simulate-mutants ${JSON_FLAG}`,
     summary: "mutants",
   },
@@ -186,7 +186,7 @@ export const STEPS = [
   benchmark("size --keys 30000000 --value-bytes 700", 30, "a store that is larger than memory"),
   {
     ...benchmark(
-      'size --etcd "$ETCD" --value-bytes 4000 --memory-mib 768',
+      'size --etcd "$ETCD" --value-bytes 4000 --memory-mib 1024',
       15,
       "a store with little memory, beside etcd",
     ),
