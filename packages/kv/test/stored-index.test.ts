@@ -405,6 +405,18 @@ describe("a member with a slow disk", () => {
     expectOnlyReadsAhead();
   });
 
+  it("fetches the directory's pages for a range together", async () => {
+    const { state, channel } = await startCold();
+    const held = holdNextFetch(state);
+    const fetch = vi.spyOn(state.medium, "fetch");
+    const waiting = channel.unary(kv.range, { ...ALL_KEYS, key: encodeUtf8("key-200") });
+    const release = await held;
+    const fetches = fetch.mock.calls.length;
+    release();
+    expect((await waiting).count).toBe(300);
+    expect(fetches).toBeGreaterThan(1);
+  });
+
   it("serves others while a read waits, and then answers from the later state", async () => {
     const { state, channel } = await startCold();
     const held = holdNextFetch(state);

@@ -177,13 +177,15 @@ export class RangeCursor {
   lookUp(): void {
     const { index, log, reads } = this.#store;
     const { keysOnly, sortTarget } = this.#request;
+    // Each value may need another page of the directory.
+    const want = (entry: IndexEntry): void => reads.continueAfter(() => log.want(entry));
     const before = reads.wantedBytes;
     const isFull = (): boolean =>
       reads.wantedBytes - before >= (reads.shouldLookFurther ? WAIT_BYTES : STEP_BYTES);
     for (const key of this.#sorted ?? []) {
       if (isFull()) return;
       const entry = index.findExisting(key, this.#upTo);
-      if (entry && !keysOnly) log.want(entry);
+      if (entry && !keysOnly) want(entry);
     }
     if (this.#next === undefined || this.#hasEnough) return;
     const needsValues = this.#sorter ? sortTarget === SortTarget.VALUE : !keysOnly;
@@ -193,7 +195,7 @@ export class RangeCursor {
     index.forEach({ start: this.#next, end: this.#range.end }, this.#upTo, (_key, entry) => {
       if (keys++ === STEP_KEYS || isFull()) return true;
       if (!entry || entry.version === 0 || !this.#matches(entry)) return false;
-      if (pairs-- > 0 && needsValues) log.want(entry);
+      if (pairs-- > 0 && needsValues) want(entry);
       return endsAtLimit && pairs <= 0;
     });
   }

@@ -132,6 +132,11 @@ export class DiskReads {
   attempt(lookUp: () => void): void {
     if (!this.#dryRun || this.#clock.monotonicMs() > this.#dryRun.endMs) return;
     this.#speed.recordLookUp();
+    this.continueAfter(lookUp);
+  }
+
+  /** Like `attempt`, for a short part of a look-up. */
+  continueAfter(lookUp: () => void): void {
     try {
       lookUp();
     } catch (error) {
