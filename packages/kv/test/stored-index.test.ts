@@ -321,9 +321,10 @@ describe("a member with a slow disk", () => {
   const SCATTERED = KEYS.filter((_, i) => i % 20 === 10);
 
   /** Its caches hold only the first key, whose read has made the disk count as slow. */
-  async function startCold() {
+  async function startCold(others: Partial<StoreLimits> = {}) {
     const limits = {
       ...STORE_LIMITS,
+      ...others,
       verifiedAtStartBytes: AT_START,
       blockedMsMax: 0,
       slowFetches: Infinity,
@@ -406,7 +407,7 @@ describe("a member with a slow disk", () => {
   });
 
   it("fetches the directory's pages for a range together", async () => {
-    const { state, channel } = await startCold();
+    const { state, channel } = await startCold({ directoryCacheBytes: 512 });
     const held = holdNextFetch(state);
     const fetch = vi.spyOn(state.medium, "fetch");
     const waiting = channel.unary(kv.range, { ...ALL_KEYS, key: encodeUtf8("key-200") });
