@@ -24,6 +24,7 @@ export function figureSections() {
     "store-load-generator": loadGeneratorTable(store),
     size: sizeRun(readJson("size")),
     "size-summary": sizeSummary(readJson("size")),
+    memory: memoryTable(readJson("memory")),
     scale,
     "scale-summary": scale.slice(0, scale.lastIndexOf("\n\n")), // Omits the table of processes.
     limits: limitsResults(readJson("limits")),
@@ -43,14 +44,21 @@ export function chartFiles() {
 function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
   const both = (/** @type {{ sagong: number, peer: number }} */ figure) =>
     `${formatRounded(figure.sagong)} / ${formatRounded(figure.peer)}`;
-  const cells = rows.map(({ load, perSecond, cpuMicros, clientCores }) => [
+  const cells = rows.map(({ load, perSecond, cpuMicros, threadMicros, clientCores }) => [
     load,
     both(perSecond),
     formatRounded(perSecond.ratio),
     both(cpuMicros),
+    both(threadMicros),
     `${clientCores.sagong.toFixed(2)} / ${clientCores.peer.toFixed(2)}`,
   ]);
-  const head = ["per second:", "ratio:", "CPU µs, all processes:", "client's cores:"];
+  const head = [
+    "per second:",
+    "ratio:",
+    "CPU µs, all processes:",
+    "busiest thread:",
+    "client's cores:",
+  ];
   return [
     `Commit ${machine.commit} on Node ${machine.node}, beside **${peer}**. The figures are medians of ${rounds} rounds.`,
     table(["Sagong / kube-apiserver", ...head], cells),
@@ -96,7 +104,7 @@ function loadGeneratorTable({ generators }) {
 /**
  * @param {{
  *   machine: StoreRecord["machine"],
- *   options: { keys: number, valueBytes: number, rounds: number },
+ *   options: { keys: number, valueBytes: number, rounds: number, memoryMiB?: number },
  *   results: Parameters<typeof sizeReport>[0],
  * }} record
  */
@@ -118,6 +126,29 @@ function sizeSummary({ options, results: [result] }) {
     `- **Resident memory:** ${formatRounded(load.afterStart.residentMiB)} MiB after a start, and at most ${formatRounded(load.peak.residentMiB)} MiB under load.`,
     `- **Per second:** gets ${rate("gets")}, overwrites ${rate("puts")}, lists of 2,000 keys ${rate("lists")}.`,
   ].join("\n");
+}
+
+/** @param {Parameters<typeof sizeRun>[0]} record */
+function memoryTable({ machine, options, results }) {
+  const cells = results.flatMap(({ kind, load: { alone } }) =>
+    Object.entries({ "random gets": alone.gets, overwrites: alone.puts }).map(([title, one]) => [
+      `${title}, ${kind}`,
+      ...[one.perSecond, one.p99Ms, one.threadMicros, one.cachedP99Ms, alone.idleP99Ms].map(
+        formatRounded,
+      ),
+    ]),
+  );
+  const head = [
+    "per second:",
+    "p99, ms:",
+    "busiest thread, µs:",
+    "p99 of a cached get, ms:",
+    "the same when idle:",
+  ];
+  return [
+    `Commit ${machine.commit} on Node ${machine.node}, beside **etcd ${machine.etcd}**, with ${formatRounded(options.keys)} values of ${formatRounded(options.valueBytes)} bytes in ${formatRounded(options.memoryMiB)} MiB of memory:`,
+    table(["32 in flight", ...head], cells),
+  ].join("\n\n");
 }
 
 /** @param {import("../../bench/limits/result-table.mjs").LimitsRecord} record */
