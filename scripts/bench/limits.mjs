@@ -13,7 +13,7 @@ import { prepare, root } from "../lib/prepare.mjs";
 const HELP = `npm run bench -- limits [flags]
 
   --only TEXT     only rows whose name contains the text; may be given several times
-  --record        write the run to docs/bench/limits.json, from which npm run generate makes a table
+  --record        write the run to docs/bench/limits.json; the docs only use the release record
   --json FILE     write the run to FILE instead
   --before DIR    measure the build of another checkout
   --profile DIR   write CPU profiles of the API server and the store to DIR

@@ -15,7 +15,7 @@ it idle. Reports times, the latency of writes, CPU time and memory. Needs Linux.
   --limit N        seconds after which a phase fails (default 3600)
   --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
   --port-offset N  number to add to every port (default 29000)
-  --json FILE      writes the record, such as docs/bench/scale.json`;
+  --json FILE      writes the figures to FILE`;
 
 const PODS_PER_NODE_MAX = 100;
 

@@ -27,7 +27,7 @@ const ROWS = [
   ["resident memory after a start", "MiB", ({ load }) => load.afterStart.residentMiB],
   ["peak resident memory under load", "MiB", ({ load }) => load.peak.residentMiB],
   ["  peak of its anonymous part", "MiB", ({ load }) => load.peak.anonymousMiB],
-  ["p99 of cached gets on the idle member", "ms", ({ load }) => load.alone?.idleP99Ms],
+  ["p99 of cached gets on the idle member", "ms", ({ load }) => load.alone.idleP99Ms],
   ...singleLoadRows("gets", "random gets alone"),
   ...singleLoadRows("puts", "overwrites alone"),
   ...loadRows("gets", "mixed: random gets"),
@@ -64,10 +64,10 @@ function startRows(when, title) {
 /** @param {"gets" | "puts"} kind @param {string} title @returns {Row[]} */
 function singleLoadRows(kind, title) {
   return [
-    [title, "/s", ({ load }) => load.alone?.[kind].perSecond],
-    ["  p99", "ms", ({ load }) => load.alone?.[kind].p99Ms],
-    ["  CPU time of the busiest thread", "µs", ({ load }) => load.alone?.[kind].threadMicros],
-    ["  p99 of cached gets meanwhile", "ms", ({ load }) => load.alone?.[kind].cachedP99Ms],
+    [title, "/s", ({ load }) => load.alone[kind].perSecond],
+    ["  p99", "ms", ({ load }) => load.alone[kind].p99Ms],
+    ["  CPU time of the busiest thread", "µs", ({ load }) => load.alone[kind].threadMicros],
+    ["  p99 of cached gets meanwhile", "ms", ({ load }) => load.alone[kind].cachedP99Ms],
   ];
 }
 

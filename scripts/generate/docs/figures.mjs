@@ -1,47 +1,67 @@
 // @ts-check
-/** The sections of the docs that show the recorded runs in `docs/bench`. */
-import { readFileSync } from "node:fs";
+/** Turns the figures of a release's steps into text and tables. Pure. */
 import { cellsOf, COLUMNS, failuresOf } from "../../bench/limits/result-table.mjs";
-import { reportOf } from "../../bench/scale/report.mjs";
 import { reportText as sizeReport } from "../../bench/size/report.mjs";
-import { chartSvg } from "../../bench/store/chart.mjs";
-import { readRecord } from "../../bench/store/report.mjs";
-import { root } from "../../lib/prepare.mjs";
 import { table } from "./markdown.mjs";
-import { summaryChartSvg } from "./summary-chart.mjs";
 
 /** @typedef {import("../../bench/store/report.mjs").Record} StoreRecord */
 /** @typedef {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} ApiRecord */
+/** @typedef {ReturnType<typeof import("../../verify/conformance/report.mjs").summarizeRows>} Suite */
 
-/** Returns the text of each section by its name. */
-export function figureSections() {
-  const store = readRecord(`${root}docs/bench/store.json`);
-  const scale = reportOf(readJson("scale"));
-  return {
-    "api-run": apiRun(readJson("api")),
-    "store-run": storeRun(store),
-    "store-three-members": storeTable(store, 3),
-    "store-load-generator": loadGeneratorTable(store),
-    size: sizeRun(readJson("size")),
-    "size-summary": sizeSummary(readJson("size")),
-    memory: memoryTable(readJson("memory")),
-    scale,
-    "scale-summary": scale.slice(0, scale.lastIndexOf("\n\n")), // Omits the table of processes.
-    limits: limitsResults(readJson("limits")),
-  };
+/** @param {Suite} conformance @param {Suite} wide */
+export function suitesTable(conformance, wide) {
+  const rows = Object.entries({ conformance, wide }).map(([name, { counts }]) => [
+    name,
+    ...Object.values(counts).map(String),
+  ]);
+  const reasons = [...conformance.failures, ...wide.failures].map(({ name, verdict, reason }) =>
+    verdict === "explained" ? reason : `${verdict}: ${codeSpan(name)}`,
+  );
+  const failures = [...new Set(reasons)].map((reason) => [
+    `${reasons.filter((one) => one === reason).length}`,
+    reason,
+  ]);
+  return [
+    table(["suite", ...Object.keys(wide.counts).map((verdict) => `${verdict}:`)], rows),
+    ...(failures.length > 0 ? [table(["tests:", "reason for the failure"], failures)] : []),
+  ].join("\n\n");
 }
 
-/** Returns the text of each chart by its path. */
-export function chartFiles() {
-  const store = readRecord(`${root}docs/bench/store.json`);
-  return new Map([
-    ["docs/bench/store.svg", chartSvg(store.rows, store.machine)],
-    ["docs/bench/summary.svg", summaryChartSvg(store, readJson("api"))],
+/** @param {Suite} suite */
+export function passedShare({ counts: { passed, missing }, failures }) {
+  return `${passed} of ${passed + missing + failures.length}`;
+}
+
+/** @param {readonly { name: string, hasPassed: boolean, text: string }[]} steps */
+export function deployTable(steps) {
+  const cells = steps.map(({ name, hasPassed, text }) => [
+    codeSpan(name),
+    hasPassed ? text.replaceAll(/\s+/g, " ") : `**failed:** ${codeSpan(text)}`,
   ]);
+  return table(["step", "result"], cells);
+}
+
+/** @param {readonly { name: string, readyMs: number, runningMs: number, memoryMiB: number }[]} clusters */
+export function startTable(clusters) {
+  const cells = clusters.map(({ name, readyMs, runningMs, memoryMiB }) => [
+    codeSpan(name),
+    ...[readyMs, runningMs].map((ms) => `${(ms / 1000).toFixed(1)} s`),
+    `${memoryMiB.toFixed(0)} MiB`,
+  ]);
+  return table(["cluster", "ready:", "first pod runs:", "memory, with one pod:"], cells);
+}
+
+/** @param {{ cpuSeconds: Record<string, number> }} record */
+export function answersTable({ cpuSeconds }) {
+  const cells = Object.entries(cpuSeconds).map(([command, seconds]) => [
+    codeSpan(command),
+    `${seconds.toFixed(1)} s`,
+  ]);
+  return table(["command", "CPU time:"], cells);
 }
 
 /** @param {ApiRecord} record */
-function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
+export function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
   const both = (/** @type {{ sagong: number, peer: number }} */ figure) =>
     `${formatRounded(figure.sagong)} / ${formatRounded(figure.peer)}`;
   const cells = rows.map(({ load, perSecond, cpuMicros, threadMicros, clientCores }) => [
@@ -67,7 +87,7 @@ function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
 }
 
 /** @param {StoreRecord} record */
-function storeRun({ machine, options }) {
+export function storeRun({ machine, options }) {
   return [
     `- **Run:** commit ${machine.commit} beside **etcd ${machine.etcd}**, on ${machine.date}.`,
     `- **Machine:** ${machineText(machine)}. A write with sync takes ${machine.diskSyncMs.toFixed(2)} ms.`,
@@ -76,7 +96,7 @@ function storeRun({ machine, options }) {
 }
 
 /** @param {StoreRecord} record @param {number} members */
-function storeTable({ rows }, members) {
+export function storeTable({ rows }, members) {
   const cells = rows
     .filter((row) => row.members === members && row.isFirst)
     .map(({ title, unit, values, ratios, details: { cpuMicros } }) => [
@@ -93,7 +113,7 @@ function storeTable({ rows }, members) {
 }
 
 /** @param {StoreRecord} record */
-function loadGeneratorTable({ generators }) {
+export function loadGeneratorTable({ generators }) {
   const ratioOf = (/** @type {string} */ load, /** @type {string} */ kind) =>
     formatRounded(generators.find((one) => one.load === load && one.kind === kind)?.ratio);
   const loads = [...new Set(generators.map(({ load }) => load))];
@@ -108,7 +128,7 @@ function loadGeneratorTable({ generators }) {
  *   results: Parameters<typeof sizeReport>[0],
  * }} record
  */
-function sizeRun({ machine, options, results }) {
+export function sizeRun({ machine, options, results }) {
   return [
     `Commit ${machine.commit} on ${machineText(machine)}. The member has ${formatRounded(options.keys)} keys with values of ${options.valueBytes} bytes. Starts are medians of ${options.rounds}.`,
     `\`\`\`text\n${sizeReport(results)}\n\`\`\``,
@@ -116,8 +136,8 @@ function sizeRun({ machine, options, results }) {
 }
 
 /** @param {Parameters<typeof sizeRun>[0]} record */
-function sizeSummary({ options, results: [result] }) {
-  if (!result) throw new Error("Cannot summarize size.json: expected at least one result");
+export function sizeSummary({ options, results: [result] }) {
+  if (!result) throw new Error("Cannot summarize bench-size: expected at least one result");
   const { fill, diskMiB, load } = result;
   const rate = (/** @type {"gets" | "puts" | "lists"} */ kind) =>
     `${formatRounded(load[kind].perSecond)} (p99 ${formatRounded(load[kind].p99Ms)} ms)`;
@@ -129,7 +149,7 @@ function sizeSummary({ options, results: [result] }) {
 }
 
 /** @param {Parameters<typeof sizeRun>[0]} record */
-function memoryTable({ machine, options, results }) {
+export function memoryTable({ machine, options, results }) {
   const cells = results.flatMap(({ kind, load: { alone } }) =>
     Object.entries({ "random gets": alone.gets, overwrites: alone.puts }).map(([title, one]) => [
       `${title}, ${kind}`,
@@ -152,7 +172,7 @@ function memoryTable({ machine, options, results }) {
 }
 
 /** @param {import("../../bench/limits/result-table.mjs").LimitsRecord} record */
-function limitsResults({ machine, load, results }) {
+export function limitsResults({ machine, load, results }) {
   const head = COLUMNS.map((title, at) => (at === 0 ? title : `${title}:`));
   const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
   return [
@@ -167,13 +187,13 @@ function machineText({ cores, cpu, kernel, node }) {
   return `${cores} cores (${cpu}), Linux ${kernel.split("-")[0]}, Node ${node}`;
 }
 
-/** Three significant digits, or the whole number if it has more. @param {number | undefined} value */
+/** Three significant digits, or the whole number if it has more. @param {number | null | undefined} value */
 function formatRounded(value) {
-  if (value === undefined || Number.isNaN(value)) return "";
+  if (typeof value !== "number") return "";
   return value >= 100 ? Math.round(value).toLocaleString("en") : value.toPrecision(3);
 }
 
-/** @param {string} name */
-function readJson(name) {
-  return JSON.parse(readFileSync(`${root}docs/bench/${name}.json`, "utf8"));
+/** @param {string} text */
+function codeSpan(text) {
+  return `\`${text.replaceAll("`", "'").replaceAll(/\s+/g, " ")}\``;
 }

@@ -6,7 +6,7 @@ import { storeFlagsPage } from "../../../packages/kv/dist/config/store-flags-pag
 import { root } from "../../lib/prepare.mjs";
 import { readRecord } from "../../verify/release/record.mjs";
 import { commandsPage } from "./commands-page.mjs";
-import { chartFiles, figureSections } from "./figures.mjs";
+import { chartFiles, figureSections } from "./figure-sections.mjs";
 import { libraryPages } from "./library-pages.mjs";
 import { withSections } from "./markdown.mjs";
 import { mutantsPage } from "./mutants-page.mjs";
@@ -14,6 +14,8 @@ import { namesPage } from "./names-page.mjs";
 import { recordPage } from "./record-page.mjs";
 
 const PAGES_WITH_FIGURES = [
+  "README.md",
+  "docs/reference/conformance.md",
   "docs/reference/performance.md",
   "docs/reference/limits.md",
   "docs/contribute/benchmarks.md",
@@ -28,7 +30,7 @@ export async function docPages() {
     .set("docs/reference/names.md", namesPage())
     .set("docs/reference/release-record.md", recordPage(record))
     .set("docs/contribute/mutants.md", mutantsPage());
-  const figures = figureSections();
+  const figures = figureSections(record);
   for (const path of PAGES_WITH_FIGURES) pages.set(path, withSections(read(path), figures));
 
   const { printWidth } = JSON.parse(read(".oxfmtrc.json"));
@@ -37,7 +39,7 @@ export async function docPages() {
     if (errors[0]) throw new Error(`Cannot format ${path}: ${errors[0].message}`);
     pages.set(path, code);
   }
-  return new Map([...pages, ...chartFiles()]);
+  return new Map([...pages, ...chartFiles(record)]);
 }
 
 /** @param {string} path */

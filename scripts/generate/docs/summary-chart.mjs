@@ -19,11 +19,10 @@ const STORE_LOADS = [
  * @param {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} api
  */
 export function summaryChartSvg({ machine, rows }, api) {
-  const storeBars = STORE_LOADS.map((load) => {
+  const storeBars = STORE_LOADS.flatMap((load) => {
     const row = rows.find((one) => one.load === load && one.members === MEMBERS && one.isFirst);
     const ratio = row?.ratios["etcd"];
-    if (!row || !ratio) throw new Error(`docs/bench/store.json: expected a ratio for "${load}"`);
-    return { title: row.title, ratio };
+    return row && ratio ? { title: row.title, ratio } : []; // The benchmark omits a load that failed.
   });
   const apiBars = [
     ...api.rows.map(({ load, perSecond }) => ({ title: load, ratio: perSecond.ratio })),
