@@ -31,6 +31,7 @@ export const JOURNEYS = [
   "test/machines/operating.test.ts",
   "test/kubernetes/streams.test.ts",
   "test/machines/detached-start.test.ts",
+  "test/deploy/without-servers.test.ts",
   "test/machines/doctor.test.ts",
   "test/kubernetes/guestbook.test.ts",
   "test/network/pod-check.test.ts",

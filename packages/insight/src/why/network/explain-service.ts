@@ -89,7 +89,7 @@ function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefine
     evidence: [`${ageOf(last.lastTimestamp ?? last.eventTime, facts.nowMs)} ago: ${message}`],
     help: [
       ...(command === undefined ? [] : [`as root: ${command}`]),
-      `or connect from this machine: ${forward}`,
+      `${command === undefined ? "" : "or "}connect from this machine: ${forward}`,
     ],
   });
 }

@@ -67,6 +67,7 @@ describe("portInUseMessage() and judgePort()", () => {
       ]) {
         const pod = { namespace: "shop", name: "greedy" };
         expect(parsePortHolder(message)).toEqual({ pod, port: "80", isEverywhere });
+        expect(message.includes("--network=pods")).toBe(isEverywhere);
       }
     },
   );

@@ -111,16 +111,15 @@ function formatListenAddress({ address }: PortOwner, port: number): string {
 }
 
 const SHARED = "Pods here share the network of the machine";
+const OWN_NETWORKS = "In a new cluster of `sagong start --network=pods`, each pod has all ports";
 
 /** A pod that listens on all addresses also blocks pods that listen correctly. */
 function conflictAdvice(holder: PortOwner | undefined, ip: string): string {
   if (holder?.pod && ANY.includes(holder.address)) {
-    return `${SHARED}: that pod must listen on its own address and not on all, as every pod must, on $POD_IP (here ${ip})`;
+    return `${SHARED}: that pod must listen on its own address and not on all, as every pod must, on $POD_IP (here ${ip}). ${OWN_NETWORKS}`;
   }
   const rule = `${SHARED}: each must listen on its own address, $POD_IP (here ${ip}), and not on 0.0.0.0 or ::`;
-  return isSagongProcess(holder?.outsider)
-    ? `${rule}. In a new cluster of \`sagong start --network=pods\`, each pod has all ports`
-    : rule;
+  return isSagongProcess(holder?.outsider) ? `${rule}. ${OWN_NETWORKS}` : rule;
 }
 
 /** Advice if the pod itself listens correctly. */
