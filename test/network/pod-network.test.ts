@@ -324,6 +324,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     await a.runOrThrow(`ip route add ${ADDRESSES.b}/32 via 10.10.0.254`);
     await lan.router.runOrThrow("ip address add 10.10.0.254/24 dev br0");
     await lan.router.runOrThrow("echo 1 >/proc/sys/net/ipv4/ip_forward");
+    await b.runOrThrow("echo 2 >/proc/sys/net/ipv4/conf/all/rp_filter"); // systemd's default.
     // The agents are not notified. They check their routes when a node is added, or after half a
     // minute.
     await apply({ apiVersion: "v1", kind: "Node", metadata: { name: "c" } });

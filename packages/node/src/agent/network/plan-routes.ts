@@ -28,10 +28,10 @@ export interface PodRoute {
   readonly publicKey?: string | undefined;
   /**
    * The other node's addresses in the family of `cidr`, which pods reach through the tunnel too.
-   * This field and the next two are set if the nodes have agreed on the tunnel.
+   * This field is set if the nodes have agreed on the tunnel.
    */
   readonly hosts?: readonly string[];
-  /** This node's address in that family. */
+  /** This node's address in that family. This field and the next are set for all tunnels. */
   readonly source?: string | undefined;
   /** This node's pod range in that family. */
   readonly ownCidr?: string | undefined;
@@ -76,7 +76,10 @@ export function planRoutes(
         (one) => one.includes(":") === isV6 && families.has(isV6) && reach.get(one) === "link",
       );
       const end = next ?? addresses[0];
-      if (end !== undefined) routes.push({ cidr, node: end, isTunnelled: next === undefined });
+      if (end === undefined) continue;
+      const isTunnelled = next === undefined;
+      const ownEnd = isTunnelled && self ? planOwnEnd(self, cidr, reach) : {};
+      routes.push({ cidr, node: end, isTunnelled, ...ownEnd });
     }
     // Behind a router, responses would not find their way back to the pod.
     for (const one of addresses) if (reach.get(one) === "link") inside.add(one);
@@ -123,16 +126,28 @@ function planTunnel(
   const addresses = addressesOf(other).filter((address) => reach.has(address));
   const [node] = addresses;
   if (node === undefined) return [];
-  return rangesOf(other).map((cidr) => {
-    const isOfFamily = (text: string): boolean => text.includes(":") === cidr.includes(":");
-    return {
-      cidr,
-      node,
-      isTunnelled: publicKey === undefined,
-      publicKey,
-      hosts: addresses.filter(isOfFamily),
-      source: addressesOf(self).find((one) => isOfFamily(one) && reach.get(one) === "self"),
-      ownCidr: rangesOf(self).find(isOfFamily),
-    };
-  });
+  return rangesOf(other).map((cidr) => ({
+    cidr,
+    node,
+    isTunnelled: publicKey === undefined,
+    publicKey,
+    hosts: addresses.filter((one) => haveSameFamily(one, cidr)),
+    ...planOwnEnd(self, cidr, reach),
+  }));
+}
+
+/** A tunnel needs an address. Otherwise even the loose check of sources drops the other node's own packets. */
+function planOwnEnd(
+  self: Node,
+  cidr: string,
+  reach: ReadonlyMap<string, Reachability>,
+): Pick<PodRoute, "source" | "ownCidr"> {
+  return {
+    source: addressesOf(self).find((one) => haveSameFamily(one, cidr) && reach.get(one) === "self"),
+    ownCidr: rangesOf(self).find((one) => haveSameFamily(one, cidr)),
+  };
+}
+
+function haveSameFamily(one: string, other: string): boolean {
+  return one.includes(":") === other.includes(":");
 }
