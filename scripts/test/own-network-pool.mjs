@@ -20,7 +20,10 @@ const POOL_NAME = "own-network";
 export const ownNetworkPool = {
   name: POOL_NAME,
   createPoolWorker: (options) =>
-    new OwnNetworkWorker({ ...options, env: { ...options.env, WORKER_NODE: process.execPath } }),
+    new OwnNetworkWorker({
+      ...options,
+      env: { ...options.env, WORKER_NODE: process.execPath, WORKER_PARENT: `${process.pid}` },
+    }),
 };
 
 class OwnNetworkWorker extends ForksPoolWorker {

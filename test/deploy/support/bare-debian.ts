@@ -50,7 +50,10 @@ export async function buildBareDebian(version: DebianVersion): Promise<string> {
       --customize-hook='chroot "$1" sh -ec "$CUSTOMIZE"' ${SUITES[version]} root &&
     mv root/etc/apt/offline.list root/etc/apt/sources.list ${version === 11 ? `&& ${LEND_WIREGUARD}` : ""}`;
   // Mounts of a failed build end with its namespace.
-  const { code, stdout, stderr } = await run("unshare", ["--mount", "sh", "-c", build], {
+  const command = ["unshare", "--mount", "sh", "-c", build];
+  // A test worker has only a loopback interface, so the download uses the network of vitest itself.
+  const network = `--net=/proc/${process.env["WORKER_PARENT"] ?? process.pid}/ns/net`;
+  const { code, stdout, stderr } = await run("nsenter", [network, ...command], {
     cwd: folder,
     env: { CUSTOMIZE },
     timeoutMs: BUILD_MS,
