@@ -14,6 +14,7 @@ import {
   type MetricsRegistry,
   PROMETHEUS_TEXT,
 } from "@sagong/base";
+import { closeIfNotYetValid } from "@sagong/rpc";
 import type { KeyPair } from "../pki/pki.js";
 import type { DelegatedAccess } from "./delegated-access.js";
 import { listen, type ListenAddress, type ListeningServer } from "./listening-server.js";
@@ -64,6 +65,7 @@ export async function startComponentServer(
       );
     },
   );
+  server.on("secureConnection", (socket) => closeIfNotYetValid(socket, clock));
   const listener = await listen(server, at);
   return { ...listener, renewCertificate: (latest) => server.setSecureContext(latest) };
 }

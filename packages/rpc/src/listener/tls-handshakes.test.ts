@@ -106,6 +106,15 @@ describe("createHandshake()", () => {
     },
   );
 
+  it("answers a client whose certificate is not valid yet, and then closes its connection", async () => {
+    const { greet } = await serve(
+      { clientCertificate: "optional" },
+      { onSecure: (socket) => socket.write(String(socket.authorizationError)) },
+    );
+    const early = AUTHORITY.issue({ commonName: "alice", notBeforeMs: Date.UTC(2118, 0, 1) });
+    expect(await greet(early)).toBe("CERT_NOT_YET_VALID");
+  });
+
   it("rejects the client if refusalOf() times out or fails", async () => {
     const never = await serve({ refusalOf: () => new Promise(() => {}) }, { timeoutMs: 200 });
     expect(await never.greet()).toBe("");

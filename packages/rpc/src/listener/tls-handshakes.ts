@@ -15,6 +15,7 @@ import {
 import { type Clock, errorText } from "@sagong/base";
 import type { VerifiedPeer, Refusal, ServerTls } from "../server.js";
 import { hasServerName } from "./client-hello.js";
+import { closeIfNotYetValid } from "./close-if-not-yet-valid.js";
 import { readUntil } from "./read-until.js";
 
 /**
@@ -107,6 +108,7 @@ function admitClient(
   { tls, clock, onSecure, timeoutMs }: HandshakeOptions & { readonly timeoutMs: number },
 ): void {
   socket.on("error", () => socket.destroy()); // A broken connection is the client's problem.
+  closeIfNotYetValid(socket, clock);
   const certificate = tls.refusalOf && socket.authorized && socket.getPeerX509Certificate();
   if (!certificate || !tls.refusalOf) return onSecure(socket);
   const client: VerifiedPeer = { certificate, address: addressOf(socket) };

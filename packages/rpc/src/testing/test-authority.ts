@@ -16,6 +16,7 @@ export interface TestNames {
   readonly commonName?: string;
   readonly names?: readonly string[];
   readonly addresses?: readonly string[];
+  readonly notBeforeMs?: number;
   /** Time at which the certificate expires. May be in the past. */
   readonly notAfterMs?: number;
 }
@@ -31,16 +32,15 @@ export function testAuthority(commonName = "test-ca"): TestAuthority {
   const dates = { notBeforeMs: NOT_BEFORE_MS, notAfterMs: NOT_AFTER_MS };
   return {
     ca: writeCertificate({ subject, publicKey, isAuthority: true, ...NO_NAMES, ...dates }, issuer),
-    issue({ commonName: name = "", notAfterMs = NOT_AFTER_MS, ...names }) {
+    issue({ commonName: name = "", ...given }) {
       const pair = generateKeyPairSync("ec", { namedCurve: "P-256" });
       const content = {
         subject: { commonName: name, organization: "" },
         publicKey: pair.publicKey,
         isAuthority: false,
         ...NO_NAMES,
-        ...names,
-        notBeforeMs: NOT_BEFORE_MS,
-        notAfterMs,
+        ...dates,
+        ...given,
       };
       const key = pair.privateKey.export({ type: "pkcs8", format: "pem" }).toString();
       return { cert: writeCertificate(content, issuer), key };

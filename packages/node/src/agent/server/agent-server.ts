@@ -19,7 +19,7 @@ import {
   type StatsSummary,
 } from "@sagong/client/agent";
 import { type FlagTexts, listen, type ListeningServer, ZPages } from "@sagong/client/controller";
-import { UPGRADE_HEAD_BYTES_MAX } from "@sagong/rpc";
+import { closeIfNotYetValid, UPGRADE_HEAD_BYTES_MAX } from "@sagong/rpc";
 import type { PodRequest } from "../find-pod.js";
 import { parseLogQuery, parseRunQuery } from "../logs/log-query.js";
 import type { PodCheck } from "../pod-check/pod-check.js";
@@ -127,6 +127,7 @@ export class AgentServer {
       maxHeaderSize: UPGRADE_HEAD_BYTES_MAX,
     });
     const self = new AgentServer(server, options.flags, dependencies);
+    server.on("secureConnection", (socket) => closeIfNotYetValid(socket, dependencies.clock));
     server.on("request", (request: IncomingMessage, response: ServerResponse) => {
       self.#handle(request, response).catch((error: unknown) => {
         if (isApiError(error)) return sendText(response, error.code, error.message);
