@@ -22,9 +22,9 @@ const TRAP = new Proxy(
 beforeAll(() => {
   const { prototype } = SharedObjects;
   const share = Reflect.get(prototype, "share");
-  prototype.share = function (object, previous) {
+  prototype.share = function (object, previous, count) {
     isSharing = true;
-    const shared = share.bind(this)(object, previous);
+    const shared = share.bind(this)(object, previous, count);
     isSharing = false;
     setTraps(shared);
     return shared;

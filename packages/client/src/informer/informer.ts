@@ -273,16 +273,17 @@ export class Informer<T extends KubeObject> {
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
     if (event.type === "BOOKMARK") return this.#wakeVersionWaiters();
     const key = internText(keyText(keyOf(event.object)));
-    const now = event.type === "DELETED" ? undefined : this.#toCached(key, event.object);
+    const now =
+      event.type === "DELETED" ? undefined : this.#toCached(key, event.object, this.#objects.size);
     const before = this.#objects.change(key, now);
     if (now) this.#notifyChange(now, before);
     else if (before) this.#notify(undefined, before, before);
     this.#wakeVersionWaiters();
   }
 
-  #toCached(key: string, whole: Stored<T>): Stored<T> {
+  #toCached(key: string, whole: Stored<T>, count?: number): Stored<T> {
     const object = this.#options.projection?.project(whole) ?? whole;
-    return this.#dependencies.sharedObjects?.share(object, this.#objects.get(key)) ?? object;
+    return this.#dependencies.sharedObjects?.share(object, this.#objects.get(key), count) ?? object;
   }
 
   #replace(fresh: Map<string, Stored<T>>): void {

@@ -27,3 +27,9 @@ it("large objects are not retained", () => {
   const large = () => ({ ...pod("1"), data: "x".repeat(20_000) });
   expect(table.share(large(), undefined)).not.toBe(table.share(large(), undefined));
 });
+
+it("objects of a small cache are not retained", () => {
+  const table = new SharedObjects();
+  const first = table.share(pod("1"), undefined, 10);
+  expect(table.share(pod("1"), undefined).status).not.toBe(first.status);
+});

@@ -12,6 +12,8 @@ import { internText } from "@sagong/base";
 const SLOTS = 4_096;
 /** Larger objects are not remembered, so that the table retains little of deleted objects. */
 const MAX_CHARACTERS = 16_384;
+/** For a smaller cache, the old versions in the tables would cost more memory than sharing saves. */
+const MIN_OBJECTS = 100;
 
 let ofProcess: WeakRef<SharedObjects> | undefined;
 
@@ -27,8 +29,12 @@ export class SharedObjects {
     return table;
   }
 
-  /** Returns an equal object, which nobody may modify. `previous` is its last cached version. */
-  share<T extends KubeObject>(object: T, previous: T | undefined): T {
+  /**
+   * Returns an equal object, which nobody may modify. `previous` is its last cached version, and
+   * `count` is the number of objects in that cache. A list omits it, because its size is not known yet.
+   */
+  share<T extends KubeObject>(object: T, previous: T | undefined, count: number = Infinity): T {
+    if (count < MIN_OBJECTS) return object;
     const { uid, resourceVersion } = object.metadata;
     const slot = Number(resourceVersion) & (SLOTS - 1);
     const recent = this.#recent[slot];
