@@ -7,6 +7,8 @@ import { bytesIn, entries, read } from "./measure.mjs";
 
 /** A process with several components has the name of the first one. */
 const COMPONENT = /\.m?js\0(init|join|store|apiserver|controller-manager|dns|node)\0/;
+/** Twice the time that the store needs to notice a lost peer. */
+const PEER_SILENCE_MS_MAX = 180_000;
 /** Commands that print one line per item. */
 const LISTS = {
   "firewall rules": "nft list ruleset | tr , '\\n'", // Each element of a set counts, too.
@@ -65,6 +67,15 @@ export async function measureMachine(cluster, name) {
   for (const [what, line] of Object.entries(LISTS))
     values[what] = (await cluster.node(name).machine.runOrThrow(line)).split("\n").length;
   return Object.fromEntries(Object.entries(values).map(([what, n]) => [`${name}: ${what}`, n]));
+}
+
+/** Counts the connections that lost peers have left in the store. @param {Cluster} cluster @param {string} name */
+export async function countDeadPeerConnections(cluster, name) {
+  const list = await cluster
+    .node(name)
+    .machine.runOrThrow("ss -tni state established sport = :2380");
+  return [...list.matchAll(/lastrcv:(\d+)/g)].filter(([, ms]) => Number(ms) > PEER_SILENCE_MS_MAX)
+    .length;
 }
 
 /** Growth that is always allowed. @param {string} resource */

@@ -12,7 +12,12 @@ import { BACKUP_FLAGS, startChurn } from "./churn.mjs";
 import { Cluster, CONTROL_PLANE, waitUntil } from "./cluster.mjs";
 import { chooseFaults } from "./faults.mjs";
 import { Ledger } from "./ledger.mjs";
-import { headroomOf, measureMachine, trackExits } from "./machine-usage.mjs";
+import {
+  countDeadPeerConnections,
+  headroomOf,
+  measureMachine,
+  trackExits,
+} from "./machine-usage.mjs";
 import { Renewals } from "./renewals.mjs";
 import { proveHealth, startWorkloads, touchHolders } from "./workloads.mjs";
 
@@ -69,6 +74,8 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
   }
   await checkLedger();
   for (const problem of loops.findProblems()) report.fail(problem);
+  const dead = await countDeadPeerConnections(cluster, "a");
+  if (dead > 0) report.fail(`the store of a keeps ${dead} dead connections of its peers`);
   console.table(loops.figures);
   judgeLevels(samples, minutes, report);
 }

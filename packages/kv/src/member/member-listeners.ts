@@ -53,6 +53,8 @@ const PEER_STRANGERS: UnauthenticatedLimits = {
 };
 /** Each member needs only a few connections. */
 const PEER_CONNECTIONS_MAX = 1_024;
+/** A crashed machine leaves its connections open. gRPC's default would keep them for two hours. */
+const PEER_KEEPALIVE = { silenceMs: 30_000, answerMs: 30_000 };
 /** Minimum time between two log lines about refused connections. */
 const FULL_LOG_PAUSE_MS = 60_000;
 
@@ -126,6 +128,7 @@ function listenToPeers(
     services: [transport.service, health, ...member.parts.peerServices],
     maxRequestBytes: PEER_MESSAGE_BYTES_MAX,
     connectionsMax: PEER_CONNECTIONS_MAX,
+    keepalive: PEER_KEEPALIVE,
     strangers: PEER_STRANGERS,
   });
 }
