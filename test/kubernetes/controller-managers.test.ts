@@ -69,6 +69,7 @@ describe.skipIf(findTool("kubectl") === undefined)("three controller managers", 
   beforeAll(async () => {
     await cluster.start();
     await cluster.kubectl(["create", "deployment", "idle", "--image=i", "--", "sleep", "1000000"]);
+    await waitForNewLeader("", 1);
     await Promise.all(["a", "b"].map(startManager));
   });
 

@@ -26,6 +26,11 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
    * replacement that the cluster starts at once could win the election.
    */
   async function startVerboseManager(): Promise<void> {
+    // The cluster is ready before its controllers have a leader.
+    await retryUntil("the old one leads", LIMIT_MS, async () => {
+      const holder = "-o=jsonpath={.spec.holderIdentity}";
+      expect(await get("lease/kube-controller-manager", "-n=kube-system", holder)).not.toBe("");
+    });
     const pid = cluster.pidOf("controller-manager\0");
     const known = listProcesses().find((one) => one.pid === pid)?.command ?? "";
     const words = known.split("\0").filter((word) => word !== "");
