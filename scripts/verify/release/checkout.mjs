@@ -33,12 +33,13 @@ export function describeMismatch(root, commit) {
   return path ? `${start}, and code has changed since then, such as ${path}` : undefined;
 }
 
-/** Makes a clone that shares only `.tools` with the checkout. @param {string} root @param {string} commit @param {string} clone */
+/** Makes a clone that shares only `.tools` and the data of old releases with the checkout. @param {string} root @param {string} commit @param {string} clone */
 export function cloneCommit(root, commit, clone) {
   git(root, "clone", "--quiet", "--no-checkout", ".", clone);
   git(clone, "checkout", "--quiet", "-B", "release", commit);
   mkdirSync(join(root, ".tools"), { recursive: true });
   symlinkSync(realpathSync(join(root, ".tools")), join(clone, ".tools"));
+  symlinkSync(join(root, "../shared"), join(clone, "../shared"));
   appendFileSync(join(clone, ".git/info/exclude"), "/.tools\n");
 }
 

@@ -62,6 +62,11 @@ it("another clone resumes on the record's commit when only docs have changed", a
   expect(readRecord(root)?.attempts).toMatchObject([{ status: "failed" }, { status: "passed" }]);
 });
 
+it("a step finds the data of old releases that lies beside the checkout", async () => {
+  shell("mkdir -p ../shared/data");
+  expect(await run("test -d ../shared/data")).toMatchObject({ status: "passed" });
+});
+
 it("openRecord() refuses uncommitted code, and the record of other code", async () => {
   await run("true");
   shell("echo 1 >code.js");
