@@ -5,6 +5,9 @@ import {
   CLIENT_PREFACE,
   ClientConnection,
   DEFAULT_LIMITS,
+  FieldBlockAssembler,
+  FrameParser,
+  HpackDecoder,
   HpackEncoder,
   inflate,
   MessageReader,
@@ -51,11 +54,10 @@ async function check(frames: Buffer, dice: Dice, isServer: boolean): Promise<boo
   for (const [id, other] of isServer ? (await readWithNghttp2(input)).requests : []) {
     const own = ours.complete.get(id);
     if (!own) continue;
-    expectSame(
-      "reads other fields than nghttp2",
-      plainFields(own.fields),
-      plainFields(other.fields),
-    );
+    // We trim the white space around a value. Node drops such a field.
+    const sent = decodeHead(frames, id);
+    const unpadded = own.fields.filter((_, at) => !/^[ \t]|[ \t]$/.test(sent[at | 1] ?? ""));
+    expectSame("reads other fields than nghttp2", plainFields(unpadded), plainFields(other.fields));
     // nghttp2's body may be shorter, because Node drops unread data after an error.
     if (!own.body.startsWith(other.body))
       throw new CheckFailure("reads another body than nghttp2", own, other);
@@ -93,6 +95,22 @@ function read(chunks: readonly Buffer[], isServer: boolean): ReadResult {
     connection.takeOutput();
   }
   return { complete, errorCode };
+}
+
+/** Returns the fields of an accepted request as they were sent. Later frames may be damaged. */
+function decodeHead(frames: Buffer, streamId: number): readonly string[] {
+  const parser = new FrameParser({ frameBytesMax: frames.length });
+  const assembler = new FieldBlockAssembler(DEFAULT_LIMITS);
+  const decoder = new HpackDecoder({ listBytesMax: DEFAULT_LIMITS.headerListBytesMax });
+  const heads = new Map<number, readonly string[]>();
+  for (let at = 0; at < frames.length && !heads.has(streamId); at++) {
+    parser.parse(frames.subarray(at, at + 1), (one) => {
+      if (one.kind !== "headers" && one.kind !== "continuation") return;
+      const whole = one.kind === "headers" ? assembler.begin(one) : assembler.continue(one);
+      if (whole) heads.set(whole.streamId, flatFields(decoder.decode(whole.block).fields));
+    });
+  }
+  return heads.get(streamId) ?? [];
 }
 
 function readMessages(chunks: readonly Buffer[]): Buffer[] | undefined {
