@@ -91,6 +91,7 @@ export {
   type UrlVariable,
 } from "./networking/nginx-annotations.js";
 export {
+  EXPRESSION_LENGTH_MAX,
   loadPathExpressionCompiler,
   type PathExpression,
   type PathExpressionCompiler,

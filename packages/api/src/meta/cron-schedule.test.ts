@@ -40,6 +40,7 @@ describe("parseCronSchedule()", () => {
     ["x * * * *", 'failed to parse int from x: strconv.Atoi: parsing "x": invalid syntax'],
     ["@never", "unrecognized descriptor: @never"],
     ["@every day", 'failed to parse duration @every day: time: invalid duration "day"'],
+    [`@every ${"11s".repeat(50)}x`, "invalid duration"],
   ])("refuses %j", (text, message) => {
     expect(() => parseCronSchedule(text)).toThrow(message);
   });

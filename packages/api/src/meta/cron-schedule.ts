@@ -52,7 +52,7 @@ const DESCRIPTORS: ReadonlyMap<string, string> = new Map([
 
 const EVERY = "@every ";
 const TIME_ZONE = /^(?:CRON_)?TZ=(\S*)\s+/;
-const GO_DURATION = /^[+-]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
+const GO_DURATION = /^[+-]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
 
 /** Parses a schedule. Throws `CronError`. */
 export function parseCronSchedule(text: string): ParsedSchedule {

@@ -91,8 +91,8 @@ const UNITS = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk|(?:nano|micro|milli|sec|min|hour
 
 /** Accepts Go's format, `1h30m`, and Scala's, `3 days`. */
 function isDuration(text: string): boolean {
-  if (/^[-+]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.test(text)) return true;
-  return [...text.matchAll(/\d+\s*([A-Za-zµ]+)/g)].some(([, unit = ""]) => UNITS.test(unit));
+  if (/^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.test(text)) return true;
+  return [...text.matchAll(/\d\s*([A-Za-zµ]+)/g)].some(([, unit = ""]) => UNITS.test(unit));
 }
 
 const ATOMS = '[^\\s()<>[\\]:;@\\\\,."]+(?:\\.[^\\s()<>[\\]:;@\\\\,."]+)*';

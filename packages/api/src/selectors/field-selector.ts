@@ -81,7 +81,7 @@ export interface SelectorTerm {
 }
 
 function parseTerm(term: string, selector: string): SelectorTerm {
-  const match = /^(.*?)(!=|==|=)(.*)$/s.exec(term);
+  const match = /^(.*?)(!=|==|=)(.*)/s.exec(term);
   if (!match) throw badRequest(`invalid selector: '${selector}'; can't understand '${term}'`);
   const [, name = "", operator, value = ""] = match;
   return { name, value: unescapeValue(value), isEqual: operator !== "!=" };

@@ -44,6 +44,7 @@ function pathMatches(paths: readonly string[] | undefined, wanted: string): bool
 /** A trailing star matches any remaining text, including empty text. */
 export function pathCovers(path: string, wanted: string): boolean {
   return (
-    path === wanted || (path.endsWith(RBAC_WILDCARD) && wanted.startsWith(path.replace(/\*+$/, "")))
+    path === wanted ||
+    (path.endsWith(RBAC_WILDCARD) && wanted.startsWith(path.replace(/(?<!\*)\*+$/, "")))
   );
 }

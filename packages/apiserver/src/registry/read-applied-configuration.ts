@@ -66,6 +66,6 @@ function isSet(value: unknown): boolean {
 
 /** Formats a GroupVersionKind like Go. */
 function groupVersionKindText({ kind, apiVersion }: Tree): string {
-  const [group, version] = /^(?:(.*)\/)?(.*)$/.exec(stringOrEmpty(apiVersion))?.slice(1) ?? [];
+  const [group, version] = /^(?:(.*)\/)?(.*)/s.exec(stringOrEmpty(apiVersion))?.slice(1) ?? [];
   return `${group ?? ""}/${version ?? ""}, Kind=${stringOrEmpty(kind)}`;
 }

@@ -20,7 +20,7 @@ const UNITS_MS: Readonly<Record<string, number>> = {
 export function requestTimeoutMs({ searchParams }: RequestUrl, maxMs: number): number {
   const text = searchParams.get("timeout");
   if (text === null || text === "" || text === "0") return maxMs;
-  const parts = [...text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/g)];
+  const parts = [...text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== text) {
     throw badRequest(
       `invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(text)}`,

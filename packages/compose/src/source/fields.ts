@@ -57,7 +57,7 @@ export class Fields {
   number(key: string): number | undefined {
     const text = this.#scalar(key, "a number");
     if (text === undefined || text === "") return undefined;
-    const value = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i.test(text)
+    const value = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i.test(text)
       ? Number(text)
       : Number.NaN;
     if (Number.isFinite(value)) return value;

@@ -19,7 +19,7 @@ export type ParseResult<T> =
 const PORT_MAX = 65_535;
 
 function parseStoreUrl(text: string): ParseResult<StoreUrl> {
-  const match = /^([a-zA-Z][a-zA-Z0-9+.-]*):\/\/([^/?#]*)([^]*)$/.exec(text.trim());
+  const match = /^([a-zA-Z][a-zA-Z0-9+.-]*):\/\/([^/?#]*)([^]*)/.exec(text.trim());
   const scheme = match?.[1]?.toLowerCase();
   if (!match || !["http", "https", "unix", "unixs"].includes(scheme ?? "")) {
     return refuse(`URL scheme must be http, https, unix, or unixs: ${text}`);

@@ -41,7 +41,9 @@ export async function answerOverSocket(
   request: HttpRequest,
   { gateway, accept, maxMessageBytes }: GatewaySocketOptions,
 ): Promise<void> {
-  const [protocol, token] = (request.headers["sec-websocket-protocol"] ?? "").split(/\s*,\s*/);
+  const [protocol, token] = (request.headers["sec-websocket-protocol"] ?? "")
+    .split(",")
+    .map((part) => part.trim());
   const isNamed = protocol === BEARER && token !== undefined;
   const socket = await accept(request, {
     protocol: isNamed ? BEARER : undefined,

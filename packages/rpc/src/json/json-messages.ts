@@ -184,7 +184,7 @@ function isLengthDelimited(type: number): boolean {
 
 /** Accepts both base64 alphabets, with or without padding, as ProtoJSON requires. */
 function fromBase64(text: string): Uint8Array | undefined {
-  if (!/^[\w+/-]*={0,2}$/.test(text) || text.replace(/=+$/, "").length % 4 === 1) return undefined;
+  if (!/^[\w+/-]*={0,2}$/.test(text) || text.replace(/==?$/, "").length % 4 === 1) return undefined;
   return Buffer.from(text, "base64");
 }
 

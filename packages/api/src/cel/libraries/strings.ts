@@ -86,8 +86,7 @@ export const LATER_STRINGS: readonly Overload[] = [
 ];
 
 /** Unicode white space, the same set as in Go's `strings.TrimSpace`. */
-const SPACE_AROUND =
-  /^[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+|[\t-\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+$/g;
+const SPACE_AROUND = /^\p{White_Space}+|(?<!\p{White_Space})\p{White_Space}+$/gu;
 
 function countSplitParts(text = NO_EXTENT, _separator = NO_EXTENT, most?: Extent): number {
   return most === undefined || most.amount < 0 ? text.size : Math.min(text.size, most.amount);

@@ -41,7 +41,7 @@ export function semverOf(text: string, isLoose = false): Semver | CelError {
 }
 
 function normalizeVersion(text: string): string {
-  const [, numbers = "", rest = ""] = /^v?([\d.]*)(.*)$/.exec(text) ?? [];
+  const [, numbers = "", rest = ""] = /^v?([\d.]*)(.*)/s.exec(text) ?? [];
   const parts = numbers.split(".").map((part) => part.replace(/^0+(?=\d)/, ""));
   // Missing numbers are added only if no suffix follows. In `1.2-rc` the suffix would belong to the
   // missing number.

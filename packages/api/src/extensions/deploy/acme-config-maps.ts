@@ -32,7 +32,7 @@ export function parseAcmeSettings(data: ConfigMap["data"] = {}): AcmeSettings | 
   // A misspelled `server` must not send orders to the default authority.
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) return invalid("a key", unknown, "server, email, ca or owners");
-  if (!/^(?:https:\/\/[^\s/]+\S*)?$/.test(server.trim()))
+  if (!/^(?:https:\/\/[^\s/]\S*)?$/.test(server.trim()))
     return invalid("server", server, `an https:// URL such as ${LETS_ENCRYPT}`);
   if (!/^(?:[^\s@,]+@[^\s@,]+)?$/.test(email.trim())) return invalid("email", email, "one address");
   if (ca !== "" && !ca.includes("-----BEGIN CERTIFICATE-----"))

@@ -132,7 +132,7 @@ export function validateClientConfig(
 }
 
 const URL_PARTS =
-  /^(?:([A-Za-z][\w+.-]*):)?(?:\/\/(?:([^/?#@]*)@)?([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/;
+  /^(?:([A-Za-z][\w+.-]*):)?(?:\/\/(?:([^/?#@]*)@)?([^/?#]*)(?![^/?#]))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/;
 const URL_FORM = "; desired format: https://host[/path]";
 
 function validateUrl(url: string, at: string, errors: FieldErrors): void {

@@ -14,7 +14,7 @@ export interface LinkContext {
 }
 
 /** RFC 3986, appendix B. The last group contains both query and fragment. */
-const LINK = /^(?:([a-z][a-z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(.*)$/is;
+const LINK = /^(?:([a-z][a-z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(.*)/is;
 
 export function rewriteLink(link: string, { prefix, clientHost, serverHost }: LinkContext): string {
   const [, scheme, host = "", path = "", rest = ""] = LINK.exec(link) ?? [];

@@ -12,7 +12,7 @@ export interface ErrorResponse {
 
 /** A host, and an optional port. */
 const AUTHORITY = /^([\w.-]+|\[[\da-f:.]+\])(?::\d{1,5})?$/i;
-const ABSOLUTE = /^https?:\/\/(?<authority>[^/?]+)(?<rest>.*)$/i;
+const ABSOLUTE = /^https?:\/\/(?<authority>[^/?]+)(?<rest>.*)/is;
 
 export class RequestHead implements RoutedRequest {
   readonly entry: Entry;

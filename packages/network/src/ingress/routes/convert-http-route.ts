@@ -197,7 +197,7 @@ function timeoutsOf({
 }
 
 function durationMs(text = "0s"): number {
-  const parts = text.matchAll(/(\d+)(h|ms|m|s)/g);
+  const parts = text.matchAll(/(\d+)(h|ms|m|s)/gy);
   return [...parts].reduce(
     (sum, [, count, unit = ""]) => sum + Number(count) * (UNIT_MS[unit] ?? 0),
     0,

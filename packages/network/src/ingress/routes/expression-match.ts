@@ -1,5 +1,5 @@
 /** Matches the paths of ingresses that are regular expressions. */
-import type { PathExpression } from "@sagong/api/kinds";
+import { EXPRESSION_LENGTH_MAX, type PathExpression } from "@sagong/api/kinds";
 import { decodePath } from "./request-path.js";
 import type { PathMatch } from "./route.js";
 
@@ -26,11 +26,17 @@ export function expressionMatch(value: string, expression?: PathExpression): Pat
 
 /** Returns the text with which every match of an expression begins. */
 export function fixedPartOf(expression: string): string {
-  let outside = expression.replaceAll(/\\.|\[\^?\]?(?:\\.|[^\\\]])*\]/g, "_");
-  while (/\([^()]*\)/.test(outside)) outside = outside.replaceAll(/\([^()]*\)/g, "_");
-  if (outside.includes("|")) return ""; // Alternatives can begin with anything.
+  if (mayHaveAlternatives(expression)) return ""; // Alternatives can begin with anything.
   const end = expression.search(/[.()[{*+?|^$\\]|[^\x20-\x7e]/);
   if (end === -1) return expression;
   // A quantifier makes the character before it optional.
   return expression.slice(0, Math.max(0, end - Number(/[{*?]/.test(expression.charAt(end)))));
+}
+
+/** Ignores classes and groups. That takes quadratic time, so in a long text every `|` counts. */
+function mayHaveAlternatives(expression: string): boolean {
+  if (expression.length > EXPRESSION_LENGTH_MAX) return expression.includes("|");
+  let outside = expression.replaceAll(/\\.|\[\^?\]?(?:\\.|[^\\\]])*\]/g, "_");
+  while (/\([^()]*\)/.test(outside)) outside = outside.replaceAll(/\([^()]*\)/g, "_");
+  return outside.includes("|");
 }

@@ -34,7 +34,7 @@ export function trimValues(fields: readonly HeaderField[]): readonly HeaderField
   if (!fields.some(needsTrimming)) return fields;
   return fields.map((field) =>
     needsTrimming(field)
-      ? { ...field, value: field.value.replaceAll(/^[ \t]+|[ \t]+$/g, "") }
+      ? { ...field, value: field.value.replaceAll(/^[ \t]+|(?<![ \t])[ \t]+$/g, "") }
       : field,
   );
 }
