@@ -12,10 +12,11 @@ export interface ProgramResult {
   readonly error: string;
 }
 
-/** Runs the program in an empty folder that has these files. */
+/** Runs the program in an empty folder that has these files. A known crash counts as a refusal. */
 export type RunProgram = (
   args: readonly string[],
   files: Readonly<Record<string, Uint8Array | string>>,
+  knownCrash?: RegExp,
 ) => ProgramResult;
 
 const TIMEOUT_MS = 60_000;
@@ -34,9 +35,9 @@ export function compareWith(
     isMissing ??= !isInstalled(program);
     const differences: Difference[] = [];
     let compared = 0;
-    const run: RunProgram = (args, files) => {
+    const run: RunProgram = (args, files, knownCrash) => {
       compared++;
-      return runInFolder([program, ...args], files);
+      return runInFolder([program, ...args], files, knownCrash);
     };
     for (const input of isMissing ? [] : inputs) {
       try {
@@ -59,6 +60,7 @@ function isInstalled(program: string): boolean {
 function runInFolder(
   [program = "", ...args]: readonly string[],
   files: Parameters<RunProgram>[1],
+  knownCrash: RegExp | undefined,
 ): ProgramResult {
   const cwd = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
   try {
@@ -73,7 +75,7 @@ function runInFolder(
       timeout: TIMEOUT_MS,
     });
     // A crash or a timeout must not look like a refusal. Go's runtime reports a "fatal error".
-    if (signal !== null || /^fatal error: /m.test(stderr))
+    if (signal !== null || (/^fatal error: /m.test(stderr) && !knownCrash?.test(stderr)))
       throw new CheckFailure(`gets no answer from ${program}`, signal ?? stderr.slice(0, 200));
     return { isOk: status === 0, output: stdout, error: stderr };
   } finally {

@@ -18,6 +18,8 @@ type Buckets = readonly (readonly [name: string, pairs: readonly Pair[]])[];
 
 const PAGE_BYTES = 4_096;
 const FIRST_PAGE = 3;
+/** bbolt trusts the length of this list, and reads past the end of the file. */
+const FREE_LIST_CRASH = /\(\*DB\)\.loadFreelist/;
 
 export const target: Target = {
   async makeCase(dice) {
@@ -47,7 +49,8 @@ export const target: Target = {
   compare: compareWith("etcdctl", (input, run) => {
     const buckets = tryParse(DamagedFileError, () => readBuckets(input));
     if (!buckets) return;
-    const { isOk, output } = run(["snapshot", "status", "db", "--write-out=json"], { db: input });
+    const args = ["snapshot", "status", "db", "--write-out=json"];
+    const { isOk, output } = run(args, { db: input }, FREE_LIST_CRASH);
     if (!isOk) return; // etcd also checks the list of free pages, which we do not read.
     const parts = buckets.flatMap(([name, pairs]) => [Buffer.from(name), ...pairs.flat()]);
     const { hash } = JSON.parse(output) as { readonly hash: number }; // etcdctl's format.
