@@ -19,6 +19,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   logs: ["log"],
   metrics: ["metrics"],
   pods: ["pods", "proxy"],
+  runningpods: ["pods", "proxy"],
   stats: ["stats"],
   statusz: ["statusz"],
 };

@@ -16,6 +16,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { AgentAccess } from "./agent-access.js";
 import { AgentServer } from "./agent-server.js";
+import { listRunningPods } from "./list-running-pods.js";
 import { serveLogFolder } from "./serve-log-folder.js";
 import { StreamServer } from "./streams/stream-server.js";
 
@@ -37,13 +38,23 @@ beforeAll(async () => {
   pki = await openPki(folder, parts);
   cluster = await openMemoryCluster({ ...parts, authorizer });
   const tls = { ca: pki.ca, ...(await pki.nodeCertificate("node-1", ["127.0.0.1"])) };
-  const runtime = {} as ContainerRuntime; // No request in this test reaches the runtime.
+  const runtime = {
+    listPodSandboxes: async () => [
+      { id: "1", config: { name: "web" } },
+      { id: "2", config: { name: "stopped" }, isReady: false },
+    ],
+    listContainers: async () => [
+      { sandboxId: "1", name: "setup", image: "a", phase: "exited" },
+      { sandboxId: "1", name: "main", image: "b", phase: "running" },
+    ],
+  } as unknown as ContainerRuntime; // The requests in this test read nothing else.
   const pods = () => [];
   server = await AgentServer.listen(
     { host: "127.0.0.1", port: 0, tls },
     {
       ...parts,
       pods,
+      runningPods: () => listRunningPods(runtime),
       drivers: { handle: () => Promise.resolve(false) },
       configuration: () => ({ kind: "KubeletConfiguration", apiVersion: "v1beta1" }),
       access: new AgentAccess("node-1", { ...parts, client: withTokens(cluster.client) }),
@@ -119,6 +130,15 @@ describe("AgentServer", () => {
     expect(await sendRequest("scrapers", "/metrics/probes")).toBe("200 prober_probe_total 1\n");
     expect(await sendRequest("scrapers", "/stats/summary")).toMatch(/^403 /);
     expect(await sendRequest("scrapers", "/containerLogs/default/web/main")).toMatch(/^403 /);
+  });
+
+  it("lists the pods and containers that the runtime runs", async () => {
+    const answer = await sendRequest("system:masters", "/runningpods/");
+    expect(JSON.parse(answer.slice("200 ".length))).toMatchObject({
+      kind: "PodList",
+      items: [{ metadata: { name: "web" }, spec: { containers: [{ name: "main", image: "b" }] } }],
+    });
+    expect(await sendRequest("scrapers", "/runningpods/")).toMatch(/^403 .*\[pods proxy\]/);
   });
 
   it("serves the folder of logs, and nothing outside it", async () => {

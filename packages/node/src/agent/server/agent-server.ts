@@ -49,6 +49,7 @@ export interface AgentServerDependencies {
   readonly serveImages?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** Returns the pods that are on this node now. */
   readonly pods: () => readonly Pod[];
+  readonly runningPods?: () => Promise<readonly Pod[]>;
   readonly podCheck?: Pick<PodCheck, "result">;
   readonly serveBackups?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   readonly serveLogs?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -87,6 +88,7 @@ export const AGENT_ROUTES: readonly string[] = [
   "/podcheck",
   "/pods",
   "/runLogs/NAMESPACE/UID/CONTAINER",
+  "/runningpods",
   "/stats/listeners/NAMESPACE/POD",
   "/stats/summary",
   "/stats/usage",
@@ -180,7 +182,7 @@ export class AgentServer {
       response.writeHead(200, { "content-type": page.type, ...page.headers }).end(page.body);
       return;
     }
-    const { podCheck, serveImages, serveBackups, serveLogs } = this.#dependencies;
+    const { podCheck, runningPods, serveImages, serveBackups, serveLogs } = this.#dependencies;
     if (verb === "logs" && serveLogs) return serveLogs(request, response);
     if (verb === "images" && serveImages) return serveImages(request, response);
     if (verb === BACKUPS_PATH && request.method === "POST" && serveBackups)
@@ -201,10 +203,8 @@ export class AgentServer {
     }
     const metrics = verb === "metrics" ? await this.#renderMetrics(namespace) : undefined;
     if (metrics !== undefined) return sendText(response, 200, metrics, PROMETHEUS_TEXT);
-    if (verb === "pods") {
-      const items = this.#dependencies.pods();
-      return sendJson(response, { kind: "PodList", apiVersion: "v1", metadata: {}, items });
-    }
+    if (verb === "pods") return sendPods(response, this.#dependencies.pods());
+    if (verb === "runningpods" && runningPods) return sendPods(response, await runningPods());
     if (request.method !== "GET" || !namespace || !pod || !container)
       return sendText(response, 404, NOT_FOUND);
     const run = { namespace, uid: pod, containerId: container };
@@ -246,6 +246,10 @@ export class AgentServer {
     if ("error" in log) return sendText(response, 400, log.error);
     await sendLog(response, log, { query, clock });
   }
+}
+
+function sendPods(response: ServerResponse, items: readonly Pod[]): void {
+  sendJson(response, { kind: "PodList", apiVersion: "v1", metadata: {}, items });
 }
 
 function sendJson(response: ServerResponse, value: object): void {

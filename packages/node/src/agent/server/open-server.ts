@@ -11,6 +11,7 @@ import { DriverRelay } from "../storage/csi/driver-relay.js";
 import { AgentAccess } from "./agent-access.js";
 import { AgentServer } from "./agent-server.js";
 import { findContainerLog, findRunLog } from "./container-logs.js";
+import { listRunningPods } from "./list-running-pods.js";
 import { serveLogFolder } from "./serve-log-folder.js";
 import { StreamServer } from "./streams/stream-server.js";
 
@@ -37,6 +38,7 @@ export function openServer(
       serveImages: (request, response) =>
         serveImages(request, response, { images: parts.sentImages, clock }),
       pods,
+      runningPods: () => listRunningPods(runtime),
       podCheck,
       serveBackups: (request, response) => serveBackups(request, response, { backups, clock }),
       serveLogs: (request, response) => serveLogFolder(request, response, join(dataDir, "logs")),
