@@ -79,7 +79,7 @@ export const STEPS = [
     name: "wide",
     checks: "Kubernetes' other tests",
     minutes: 30,
-    command: `${E2E} --suite wide ${JSON_FLAG}`,
+    command: `${E2E} --suite wide --workers 12 ${JSON_FLAG}`,
     summary: "e2e",
   },
   {
