@@ -229,6 +229,8 @@ describe("an emptied data directory", () => {
     await withChannel(first, async (channel) => {
       for (let i = 0; i < 20; i++) await putNumber(channel, i);
     });
+    for (const member of members)
+      await expect.poll(() => member.output).toContain("published local member");
     await retryUntil("the third has all", LIMIT_MS, () => hasAll(third));
     await third.end("SIGKILL");
     rmSync(third.dataDir, { recursive: true });

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { KvService, PutRequest, RangeRequest } from "../src/gen/rpc.js";
+import { ClusterService, KvService, PutRequest, RangeRequest } from "../src/gen/rpc.js";
 import {
   clusterConfigs,
   eventually,
@@ -14,6 +14,7 @@ import {
 } from "./member-cluster.js";
 
 const { put, range } = KvService.methods;
+const { memberList } = ClusterService.methods;
 
 let dir: Awaited<ReturnType<typeof temporaryDir>>;
 let configs: StoreConfig[];
@@ -72,6 +73,20 @@ const waitForValue = (member: TestMember, value: string): Promise<unknown> =>
     `${member.config.name} has ${value}`,
   );
 
+/** Two members can acknowledge a write before the third has any data, or is known to them. */
+async function startAllWithData(): Promise<[TestMember, TestMember, TestMember]> {
+  const all = await Promise.all([start(0), start(1), start(2)]);
+  await write(all[0], "acknowledged");
+  for (const member of all) {
+    await waitForValue(member, "acknowledged");
+    await eventually(async () => {
+      const { members } = await member.channel.unary(memberList, { linearizable: false });
+      return members.every(({ clientUrls }) => clientUrls.length > 0);
+    }, `${member.config.name} knows all members`);
+  }
+  return all;
+}
+
 const waitForFatalError = ({ store }: TestMember): Promise<unknown> =>
   new Promise((resolve) => void store.onFatal(resolve));
 
@@ -83,9 +98,7 @@ describe("a member without data", () => {
   });
 
   it("refuses to rejoin a cluster that it belonged to, and explains the fix", async () => {
-    const [first, , third] = await Promise.all([start(0), start(1), start(2)]);
-    await write(first, "acknowledged");
-    await waitForValue(third, "acknowledged");
+    const [first, , third] = await startAllWithData();
     await stopAndWipe(third);
     const emptied = await start(2);
     expect(String(await waitForFatalError(emptied))).toMatch(
@@ -95,9 +108,7 @@ describe("a member without data", () => {
   });
 
   it("is refilled from its peers on request, and rejoins as the same member", async () => {
-    const [first, second, third] = await Promise.all([start(0), start(1), start(2)]);
-    await write(first, "acknowledged");
-    await waitForValue(third, "acknowledged");
+    const [first, second, third] = await startAllWithData();
     await stopAndWipe(third);
     await stop(second);
     // The member needs answers from all its peers, because the stopped peer may know more than the
