@@ -50,6 +50,8 @@ describe("kubernetesEnvironment()", () => {
     ["dyn(1).v", "error: no such key: v"],
     ["dyn(1)[0]", "error: no such key: 0"],
     ["has(dyn([1]).v)", "error: no such overload"],
+    ["optional.unwrap([optional.of(1), optional.none()]) == [1]", true],
+    ["optional.unwrap(dyn([1]))", "error: no such overload"],
     // Sets
     ["sets.contains([1, 2, 3], [3, 1]) && sets.equivalent([1, 1], [1])", true],
     ["sets.intersects([1], [2, 3])", false],

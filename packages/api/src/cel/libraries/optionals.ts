@@ -63,7 +63,6 @@ function isZero(value: Value): boolean {
 }
 
 function unwrap(list: readonly Value[]): Value {
-  return list.flatMap((one) =>
-    one instanceof Optional && one.value !== undefined ? [one.value] : [],
-  );
+  if (!list.every((one) => one instanceof Optional)) return NO_OVERLOAD;
+  return list.flatMap(({ value }) => (value === undefined ? [] : [value]));
 }
