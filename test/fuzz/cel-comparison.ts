@@ -98,8 +98,9 @@ function ruleCheckOf(input: Buffer): RuleCheck | undefined {
   const result = tryParse(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
   if (!result) return undefined;
   const { value } = result;
-  // Go keeps the last of two equal keys. The specification demands an error.
-  if (value instanceof CelError && value.message.includes("repeated key")) return undefined;
+  // Go keeps the last of two equal keys, and takes keys of any type. The specification allows neither.
+  if (value instanceof CelError && /repeated key|unsupported key type/.test(value.message))
+    return undefined;
   const detail = value instanceof CelError ? value.message : literalOf(value);
   const hasLiteral = !(value instanceof CelError) && detail !== undefined;
   const rule = hasLiteral ? `dyn(${text}\n) == ${detail}` : `size([${text}\n]) == 1`;

@@ -20,6 +20,8 @@ const PAGE_BYTES = 4_096;
 const FIRST_PAGE = 3;
 /** bbolt trusts the length of this list, and reads past the end of the file. */
 const FREE_LIST_CRASH = /\(\*DB\)\.loadFreelist/;
+/** bbolt also trusts the number of further pages of that list, and may count them for minutes. */
+const FREE_LIST_OVERFLOW_AT = 2 * PAGE_BYTES + 12;
 
 export const target: Target = {
   async makeCase(dice) {
@@ -48,7 +50,7 @@ export const target: Target = {
   // values.
   compare: compareWith("etcdctl", (input, run) => {
     const buckets = tryParse(DamagedFileError, () => readBuckets(input));
-    if (!buckets) return;
+    if (!buckets || input.readUInt32LE(FREE_LIST_OVERFLOW_AT) > 0) return;
     const args = ["snapshot", "status", "db", "--write-out=json"];
     const { isOk, output } = run(args, { db: input }, FREE_LIST_CRASH);
     if (!isOk) return; // etcd also checks the list of free pages, which we do not read.
