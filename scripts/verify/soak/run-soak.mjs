@@ -26,6 +26,8 @@ const SAMPLES_PER_ROUND = 4;
 const WRITE_EVERY_MS = 500;
 /** Caches and heaps still fill during a shorter run. */
 const JUDGED_MINUTES_MIN = 60;
+/** An event lives for an hour, and up to five minutes longer for each new leader of the store. */
+const EVENT_MINUTES_MAX = 100;
 
 /**
  * @param {string} site @param {{ minutes: number, calm: number, seed: number }} flags
@@ -40,6 +42,7 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
   const ledger = new Ledger(report.fail);
   const checkLedger = await startLedger(cluster, ledger, loops);
   await startChurn(cluster, loops);
+  const firstEvents = new Set(await listEventVersions(cluster));
   const startedMs = performance.now();
   const readMinute = () => (performance.now() - startedMs) / 60_000;
   const samples = [];
@@ -76,8 +79,17 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
   for (const problem of loops.findProblems()) report.fail(problem);
   const dead = await countDeadPeerConnections(cluster, "a");
   if (dead > 0) report.fail(`the store of a keeps ${dead} dead connections of its peers`);
+  const kept = (await listEventVersions(cluster)).filter((version) => firstEvents.has(version));
+  const keptText = `${kept.length} of the first ${firstEvents.size} events have not expired`;
+  if (kept.length > 0 && minutes >= EVENT_MINUTES_MAX) report.fail(keptText);
+  else console.log(keptText);
   console.table(loops.figures);
   judgeLevels(samples, minutes, report);
+}
+
+/** @param {Cluster} cluster */
+async function listEventVersions(cluster) {
+  return (await cluster.client().events.list()).map(({ metadata }) => metadata.resourceVersion);
 }
 
 /**

@@ -233,6 +233,8 @@ export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly
     `--initial-cluster-state=${layout.hasRun ? "existing" : "new"}`,
     "--initial-cluster-token=sagong",
     `--max-txn-ops=${MAX_TXN_OPS}`,
+    // Without checkpoints, each restart or new leader gives all events another hour.
+    "--feature-gates=LeaseCheckpoint=true",
     ...(outer ? [`--listen-metrics-urls=${outer.metricsUrl}`, ...ELECTION_ARGS] : []),
     ...(layout.isKept ? storeTlsArgs(layout) : []),
     `--experimental-transport=${layout.transport}`,

@@ -1,8 +1,9 @@
+import { loadStoreConfig } from "@sagong/kv";
 import { describe, expect, it } from "vitest";
 import { clusterLayout } from "./layout.js";
 import { portsOf } from "./ports.js";
 import { hostNetwork } from "./network.js";
-import { componentsOf, processesOf } from "./component-commands.js";
+import { componentsOf, processesOf, storeArgs } from "./component-commands.js";
 
 const options = {
   dataDir: "/d",
@@ -31,6 +32,14 @@ describe("clusterLayout()", () => {
     const parts = componentsOf(clusterLayout({ ...options, transport: "grpc-js" }));
     const told = parts.filter(({ args }) => args.includes("--experimental-transport=grpc-js"));
     expect(told.map(({ name }) => name)).toEqual(["store-1", "store-2", "store-3", "apiserver"]);
+  });
+
+  it("turns on lease checkpoints, so that events expire despite new leaders", () => {
+    const layout = clusterLayout(options);
+    for (const member of layout.members)
+      expect(loadStoreConfig(storeArgs(layout, member), {})).toMatchObject({
+        config: { leaseCheckpointIntervalMs: 300_000 },
+      });
   });
 
   it("groups components into shared processes, but runs multiple nodes in separate processes", () => {
