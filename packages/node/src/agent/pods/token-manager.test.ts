@@ -35,3 +35,23 @@ it("TokenManager caches a token for 80 % of its lifetime, and keeps using it if 
   clock.advance(100_000);
   await expect(token()).rejects.toThrow("down");
 });
+
+it.each([
+  { behindMs: 500_000, keptMs: 300_000 },
+  { behindMs: -500_000, keptMs: 800_000 },
+])("TokenManager renews in time if the server's clock is $behindMs ms behind", async (row) => {
+  const clock = new VirtualClock();
+  let issued = 0;
+  const createSubresource = async () => {
+    const expirationTimestamp = new Date(clock.wallMs() - row.behindMs + 1_000_000).toISOString();
+    return { spec: {}, status: { token: `t${++issued}`, expirationTimestamp } };
+  };
+  const client = { createSubresource } as unknown as ObjectClient; // The only method that is called.
+  const tokens = new TokenManager({ client, clock, logger: silentLogger });
+  const token = () => tokens.tokenFor(POD, { path: "token", expirationSeconds: 1_000 }, {});
+  await token();
+  clock.advance(row.keptMs - 1);
+  expect(await token()).toBe("t1");
+  clock.advance(1);
+  expect(await token()).toBe("t2");
+});

@@ -92,10 +92,13 @@ export class TokenManager {
     )) as TokenRequest; // The response type of this subresource.
     // The server may grant a shorter lifetime than requested.
     const lifeMs = (answer.spec.expirationSeconds ?? expirationSeconds) * 1_000;
+    // A token ends early if the server's clock was behind.
+    const serverMs = Date.parse(answer.status?.expirationTimestamp ?? "") - lifeMs;
+    const startMs = serverMs < nowMs ? serverMs : nowMs;
     return {
       token: answer.status?.token ?? "",
-      refreshAtMs: nowMs + Math.min(lifeMs * REFRESH_SHARE, REFRESH_MAX_MS),
-      endsAtMs: nowMs + lifeMs,
+      refreshAtMs: startMs + Math.min(lifeMs * REFRESH_SHARE, REFRESH_MAX_MS),
+      endsAtMs: startMs + lifeMs,
     };
   }
 
