@@ -42,7 +42,7 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
   const ledger = new Ledger(report.fail);
   const checkLedger = await startLedger(cluster, ledger, loops);
   await startChurn(cluster, loops);
-  const firstEvents = new Set(await listEventVersions(cluster));
+  const firstEvents = await listEventVersions(cluster);
   const startedMs = performance.now();
   const readMinute = () => (performance.now() - startedMs) / 60_000;
   const samples = [];
@@ -79,8 +79,9 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
   for (const problem of loops.findProblems()) report.fail(problem);
   const dead = await countDeadPeerConnections(cluster, "a");
   if (dead > 0) report.fail(`the store of a keeps ${dead} dead connections of its peers`);
-  const kept = (await listEventVersions(cluster)).filter((version) => firstEvents.has(version));
-  const keptText = `${kept.length} of the first ${firstEvents.size} events have not expired`;
+  const lastEvents = new Set(await listEventVersions(cluster));
+  const kept = firstEvents.filter((version) => lastEvents.has(version));
+  const keptText = `${kept.length} of the first ${firstEvents.length} events have not expired`;
   if (kept.length > 0 && minutes >= EVENT_MINUTES_MAX) report.fail(keptText);
   else console.log(keptText);
   console.table(loops.figures);
