@@ -60,6 +60,13 @@ describe("BoltDatabase", () => {
     expect(() => [...new BoltDatabase(fileOf(bytes)).pairs("a")]).toThrow("uses pages twice");
   });
 
+  it.each([0, PAGE_BRANCH])("rejects an inline bucket whose page has flags %i", async (flags) => {
+    const bytes = Buffer.from(await encodeDatabase([bucket("empty")]));
+    const page = bytes.subarray(bytes.indexOf("empty") + "empty".length + 16);
+    writePageHead(viewOf(page), { id: 0, flags, count: 0, overflow: 0 });
+    expect(() => new BoltDatabase(fileOf(bytes))).toThrow(`an inline bucket has flags ${flags}`);
+  });
+
   it("rejects a truncated file, and reports the offset", async () => {
     const bytes = await encodeDatabase([
       bucket(

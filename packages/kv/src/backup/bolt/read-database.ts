@@ -186,7 +186,11 @@ function bucketAt(value: Uint8Array, offset: number): Page | number {
   if (bytes.length < PAGE_HEAD_BYTES) {
     throw new DamagedFileError(offset, `an inline bucket has ${value.length} bytes`);
   }
-  return { head: readPageHead(viewOf(bytes)), bytes, offset };
+  const head = readPageHead(viewOf(bytes));
+  if (head.flags !== PAGE_LEAF) {
+    throw new DamagedFileError(offset, `an inline bucket has flags ${head.flags}, expected 2`);
+  }
+  return { head, bytes, offset };
 }
 
 interface LeafElement {
