@@ -28,6 +28,7 @@ const THEIR_REFUSALS = [
   // We find these mistakes at run time, or accept them.
   /instantiation failed|invalid \w+ (?:literal|argument)|expected type .*dyn/,
   /too many arguments supplied to string\.format|error during formatting/,
+  /overload for '-_' applied to '\(duration\)'/,
   // The installed release lacks these functions.
   /undeclared reference to '(?:distinct|flatten|lists|reverse|slice|sort|first|last|unwrap)|for 'sign'/,
 ];
@@ -44,6 +45,8 @@ const NOT_COMPARED = [
   // The checker assumes that items of an open type are ints. Only Go then refuses items of other
   // types at run time.
   /dyn\(.*\.flatten\(\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
+  // Go finds no field in an optional that is an item of a list, although its checker allows it.
+  /optional\..*\]\)*\.\w+(?![\w(])/s,
   // Go accepts other types than the declared ones, and an hour with one digit.
   /dyn\(.*\)\)\.or(?:Value)?\(|null|T\d:/,
 ];

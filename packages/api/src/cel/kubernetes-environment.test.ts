@@ -67,6 +67,8 @@ describe("kubernetesEnvironment()", () => {
     ["isURL('/absolute-path') && !isURL('a b') && !isURL('example.com')", true],
     ["isURL('https://a{:1/b') || isURL('https://a|b') || isURL('https://a^b')", false],
     ["isURL('https://a#b') || isURL('https://a/#%zz')", false],
+    ["url('mailto:a@b').getEscapedPath()", ""],
+    ["isURL('data:100%')", true],
     ["url('https://a/b#c?d').getEscapedPath()", "/b"],
     ["int(url('https://a').getPort())", "error: type conversion error from 'string' to 'int'"],
     ["isURL('https://a:b%20@c') && !isURL('https://a#@c')", true],

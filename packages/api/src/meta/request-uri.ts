@@ -10,6 +10,8 @@ export interface RequestUri {
 
 /** The expression in RFC 3986, appendix B, without the fragment. */
 const FORM = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:[^/?]*@)?([^/?]*))?([^?]*)(?:\?(.*))?/s;
+/** Without a slash after the scheme, as in `mailto:a@b`, Go reads neither a host nor a path. */
+const OPAQUE = /^[a-zA-Z][a-zA-Z0-9+.-]*:(?!\/)/;
 // oxlint-disable-next-line no-control-regex -- such characters are what is looked for
 const CONTROL = /[\u0000-\u001f\u007f]/;
 const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:]*)(?::\d*)?$/;
@@ -22,7 +24,7 @@ const NOT_IN_USERINFO = /[^\w\-.:~!$&'()*+,;=%@]/;
 export function splitUri(text: string): RequestUri {
   const [, scheme = "", host = "", path = "", query = ""] =
     FORM.exec(text.replace(/#.*/s, "")) ?? [];
-  return { scheme: scheme.toLowerCase(), host, path, query };
+  return { scheme: scheme.toLowerCase(), host, path: OPAQUE.test(text) ? "" : path, query };
 }
 
 /** Go's error message for an invalid URL. Undefined if it is valid. */
@@ -30,6 +32,7 @@ export function requestUriError(text: string): string | undefined {
   const parse = `parse ${JSON.stringify(text)}: `;
   if (text === "") return `${parse}empty url`;
   if (CONTROL.test(text)) return `${parse}net/url: invalid control character in URL`;
+  if (OPAQUE.test(text)) return undefined;
   // A request has no fragment, so `#` is a part of its host or path.
   const [, scheme = "", host = "", path = ""] = FORM.exec(text) ?? [];
   const escape = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(path + host);
