@@ -26,6 +26,7 @@ const AIM_POLL_MS = 4;
 const AIM_LIMIT_MS = 60_000;
 /** A fault waits for a random number of changes of the free space, which suits any machine's speed. */
 const AIM_CHANGES_MAX = 8;
+const TABLE_DID_NOT_FIT = /the member cannot continue .*\.ldb: No space left on device/;
 
 async function fillByOwnWrites(trial: Trial): Promise<void> {
   const { store, disk, plan } = trial;
@@ -52,9 +53,9 @@ async function fillByForeignFile(trial: Trial): Promise<void> {
   trial.step = "filling";
   await disk.fill(plan.leftBytes);
   signalAll(trial, activity, "SIGCONT");
-  for (const error of await activity.errors) if (!isNoSpace(error)) throw error;
-  if (!activity.command) {
-    await store.writeUntilFull(() => {});
+  if (activity.command) await activity.errors;
+  else {
+    await workOnFullDisk(trial, activity);
     await restartOnFullDisk(trial);
   }
   trial.step = "freeing the disk";
@@ -64,6 +65,24 @@ async function fillByForeignFile(trial: Trial): Promise<void> {
     await store.start();
   }
   await checkWritable(trial);
+}
+
+/** LevelDB repeats no failed write of a table. Its member may then stop once, as the guarantees say. */
+async function workOnFullDisk(trial: Trial, activity: Activity): Promise<void> {
+  const { store } = trial;
+  try {
+    for (const error of await activity.errors) if (!isNoSpace(error)) throw error;
+    await store.writeUntilFull(() => {});
+    store.requireRunning();
+  } catch (error) {
+    if (!store.members.some(({ output }) => TABLE_DID_NOT_FIT.test(output))) throw error;
+    trial.struck += ", stopped once";
+    trial.step = "starting after the stop";
+    await store.end("SIGKILL");
+    await store.start();
+    await store.verify(store.members.slice(0, 2));
+    await store.writeUntilFull(() => {});
+  }
 }
 
 async function cutPower(trial: Trial): Promise<void> {
