@@ -1,4 +1,5 @@
 /** A short run of each target of `npm run fuzz`, with fixed seeds. */
+import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { SHORT_CASES } from "./all-targets.js";
@@ -33,4 +34,28 @@ it("shrinks a failing input, reports a hang with its input, and continues", asyn
     ["hangs", 9, "loop"],
   ]);
   expect(cases).toBe(4);
+});
+
+it("survives a garbage collection right after nghttp2 has refused unfinished trailers", () => {
+  // A message arrives before the next turn's immediates, as V8's own collections do.
+  const script = `
+    import { once } from "node:events";
+    import { FLAG, FRAME, frame, readWithNghttp2 } from "${new URL("../dist/fuzz/nghttp2.js", import.meta.url).href}";
+    const bytes = Buffer.concat([
+      Buffer.from("PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n"),
+      frame([FRAME.settings, 0, 0], Buffer.alloc(0)),
+      frame([FRAME.headers, FLAG.endHeaders, 1], Buffer.from("838684010161", "hex")),
+      frame([FRAME.headers, FLAG.endStream, 1], Buffer.from("0001740176", "hex")),
+      frame([FRAME.data, 0, 1], Buffer.alloc(1)),
+    ]);
+    const { port1, port2 } = new MessageChannel();
+    for (let round = 0; round < 10; round++) {
+      process.stdout.write(String((await readWithNghttp2(bytes)).requests.size));
+      port2.postMessage(0);
+      await once(port1, "message");
+      gc({ type: "minor" });
+    }`;
+  const words = ["--expose-gc", "--input-type=module", "--eval", script];
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
+  expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: "1".repeat(10), stderr: "" });
 });

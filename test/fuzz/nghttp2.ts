@@ -45,6 +45,7 @@ export function frame(
 
 export async function readWithNghttp2(bytes: Buffer): Promise<ServerObservation> {
   const requests = new Map<number, SeenRequest>();
+  const streams: ServerHttp2Stream[] = [];
   const output: Buffer[] = [];
   const socket = new Duplex({
     read: () => {},
@@ -61,6 +62,7 @@ export async function readWithNghttp2(bytes: Buffer): Promise<ServerObservation>
   ): void => {
     const request = { fields, body: "" };
     requests.set(stream.id ?? 0, request);
+    streams.push(stream);
     stream.on("data", (part: Buffer) => (request.body += part.toString("latin1")));
     stream.on("error", () => {}); // Broken streams are expected.
   };
@@ -70,6 +72,10 @@ export async function readWithNghttp2(bytes: Buffer): Promise<ServerObservation>
   socket.push(bytes);
   for (let turn = 0; turn < TURNS; turn++) await setImmediate();
   const errorCode = goawayCode(Buffer.concat(output));
+  // Node frees a stream's unfinished trailers one turn after its end. Node 20 and 24 abort if they
+  // collect the session before that, so the streams end first.
+  for (const stream of streams) stream.destroy();
+  await setImmediate();
   session?.destroy();
   socket.destroy();
   return { requests, errorCode };
