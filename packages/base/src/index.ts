@@ -18,6 +18,7 @@ export {
   type Timer,
   VirtualClock,
 } from "./clock.js";
+export { anySignal } from "./any-signal.js";
 export { untilAborted } from "./until-aborted.js";
 export { reportSlowWait } from "./report-slow-wait.js";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";

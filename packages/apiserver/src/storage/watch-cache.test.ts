@@ -1,5 +1,5 @@
 import { expiredError, type KubeObject } from "@sagong/api";
-import { silentLogger, VirtualClock } from "@sagong/base";
+import { anySignal, silentLogger, VirtualClock } from "@sagong/base";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryStorage } from "./memory-storage.js";
@@ -54,7 +54,7 @@ class FaultyStorage implements Storage {
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
     this.watches++;
     const broken = this.#breakWatches.signal;
-    const watch = this.inner.watch(prefix, version, AbortSignal.any([signal, broken]));
+    const watch = this.inner.watch(prefix, version, anySignal([signal, broken]));
     const error = this.watchError;
     async function* events() {
       if (error) throw error;

@@ -2,7 +2,7 @@
  * Common code of all commands about objects: parses the command line, connects according to flags
  * and kubeconfig, runs the command, and prints its error.
  */
-import { quoteIfNeeded } from "@sagong/base";
+import { anySignal, quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
   type Command,
@@ -156,7 +156,7 @@ async function connectAndRun<F>(
   const { openApiTunnel } = await import("@sagong/apps/servers"); // Most clusters need no ssh.
   const { ssh, access } = await openApiTunnel(config, io);
   try {
-    const signal = AbortSignal.any([io.signal, ssh.lost]);
+    const signal = anySignal([io.signal, ssh.lost]);
     return await runInSession(command, words, { config: access, flags, io: { ...io, signal } });
   } finally {
     await ssh.close();

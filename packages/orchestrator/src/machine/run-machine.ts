@@ -4,7 +4,7 @@
  * to requests from the cluster.
  */
 import { join } from "node:path";
-import { delay, seededRandom } from "@sagong/base";
+import { anySignal, delay, seededRandom } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { exitOnRestart } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
@@ -50,7 +50,7 @@ export async function runMachine(
   const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
   const cluster = await run(layout, {
     ...dependencies,
-    signal: AbortSignal.any([dependencies.signal, removal.signal]),
+    signal: anySignal([dependencies.signal, removal.signal]),
     memberChange,
     companion: async (parts, pki) => {
       const companion = await startMachineServices(layout, { ...dependencies, parts, pki, id });

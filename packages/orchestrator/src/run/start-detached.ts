@@ -7,6 +7,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { anySignal } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
@@ -83,7 +84,7 @@ export async function runInBackground(
   const ended = new AbortController();
   const end = (): void => ended.abort();
   child.once("exit", end).once("error", end);
-  const signal = AbortSignal.any([io.signal, ended.signal]);
+  const signal = anySignal([io.signal, ended.signal]);
   try {
     const { pid } = await waitForClusterReady(dataDir, { clock, signal });
     return { pid, release: () => void child.stdin?.end("release\n") };

@@ -2,6 +2,7 @@
  * Opens the cluster to which a project is deployed: that of its servers, through an ssh tunnel, or
  * without servers that of the current kubeconfig.
  */
+import { anySignal } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import {
   findKubeconfig,
@@ -198,7 +199,7 @@ async function connectThrough(
   choice: TargetChoice,
   io: Io,
 ): Promise<Target> {
-  const target = await connect(access, choice, io, AbortSignal.any([io.signal, ssh.lost]));
+  const target = await connect(access, choice, io, anySignal([io.signal, ssh.lost]));
   return {
     ...target,
     explain: async (error) => {

@@ -1,5 +1,6 @@
 /** Stops an app, and removes its containers and volumes. */
 import { ifFound, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
+import { anySignal } from "@sagong/base";
 import type { Session } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import type { CommandContext } from "@sagong/orchestrator/parts";
@@ -45,7 +46,7 @@ export async function down(
   const cluster = await open();
   try {
     await withProjectSession(place, io, async (session) => {
-      const signal = AbortSignal.any([session.signal, io.signal]);
+      const signal = anySignal([session.signal, io.signal]);
       await progress.step(`Stopping ${name}`, () =>
         removeApp({ ...session, signal }, place, { waits: true }),
       );

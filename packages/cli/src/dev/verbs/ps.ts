@@ -10,6 +10,7 @@ import {
   type RunningProject,
   withRunningProject,
 } from "@sagong/apps/dev";
+import { anySignal } from "@sagong/base";
 import { EXIT_OK, type Io, rewriteCommandHints, styleOf } from "@sagong/base/terminal";
 import { Option, type Command as Program } from "commander";
 import { createProgram } from "../../command-line.js";
@@ -62,7 +63,7 @@ async function requestPublishedPorts(
     return new Map();
   }
   const request: PortsRequest = { kind: "ports" };
-  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(ASK_LIMIT_MS)]);
+  const signal = anySignal([io.signal, AbortSignal.timeout(ASK_LIMIT_MS)]);
   const answer = await requestFromProjectProcess(host, request, { print: io.err, signal });
   return new Map(Object.entries(answer as PortsAnswer)); // The request determines the type.
 }

@@ -13,7 +13,7 @@ import {
 } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
+import { anySignal, errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
 import { RequestLimit, WorkQueue } from "@sagong/client/controller";
 import type { NodeAgentOptions } from "../agent-options.js";
@@ -99,7 +99,7 @@ export class VolumeBackups {
         return commitRestore(folder, clock.wallMs());
       });
     }
-    const either = AbortSignal.any([signal, this.#closing.signal]);
+    const either = anySignal([signal, this.#closing.signal]);
     const repository = this.#openRepository(key, parseBackupSettings(request.entries), either);
     if (request.action === "list") return { snapshots: await repository.list() };
     const choice = { ...request, folder: this.#folderOf(request.volume) };

@@ -12,7 +12,7 @@ import {
 } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
-import { type Clock, type Logger } from "@sagong/base";
+import { anySignal, type Clock, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig } from "../runtime/model/container-config.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
@@ -252,7 +252,7 @@ export class ContainerLifecycle {
   ): Promise<void> {
     if (!container.lifecycle?.postStart) return;
     const { runtime, event } = this.#dependencies;
-    const signal = AbortSignal.any([this.#options.signal, this.#options.ending, abandoned]);
+    const signal = anySignal([this.#options.signal, this.#options.ending, abandoned]);
     const call = { containerId, timeoutMs: POST_START_TIMEOUT_MS, signal };
     if ((await this.#runHook(container, "postStart", call)) || signal.aborted) return;
     const reason = "FailedPostStartHook";
