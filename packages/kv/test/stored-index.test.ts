@@ -327,6 +327,8 @@ describe("a member with a slow disk", () => {
       ...others,
       verifiedAtStartBytes: AT_START,
       blockedMsMax: 0,
+      // A pause of this process would otherwise end a dry run, and leave a read to the main thread.
+      dryRunMsMax: Infinity,
       slowFetches: Infinity,
     };
     const started = await start(AT_START, limits);

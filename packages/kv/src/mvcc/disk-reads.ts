@@ -36,8 +36,6 @@ interface DryRun {
 
 /** Each level of each run of the index may need a dry run of its own. */
 const DRY_RUNS_MAX = 64;
-/** A dry run cannot pause, and one transaction may have thousands of ranges. */
-const DRY_RUN_MS_MAX = 20;
 /** With more fetches, pieces for later steps could be evicted before they are used. */
 const CROWDED_FETCHES = 256;
 /** Approximate memory of a fetched piece besides its bytes. */
@@ -54,6 +52,7 @@ export class DiskReads {
   readonly #speed: DiskSpeed;
   readonly #queue: FetchQueue;
   readonly #wantedBytesMax: number;
+  readonly #dryRunMsMax: number;
   readonly #fetching = new Map<string, Promise<void>>();
   readonly #fetched: PageCache<string, CachedItem & { readonly content: unknown }>;
   #dryRun: DryRun | undefined;
@@ -69,6 +68,7 @@ export class DiskReads {
     this.#queue = new FetchQueue(clock);
     this.#fetched = new PageCache(limits.fetchedBytesMax);
     this.#wantedBytesMax = limits.fetchedBytesMax / 2;
+    this.#dryRunMsMax = limits.dryRunMsMax;
   }
 
   /** Whether reads wait for the disk. Otherwise `readAhead` does nothing. */
@@ -165,7 +165,7 @@ export class DiskReads {
   }
 
   #runDry(lookUp: () => void): DryRun {
-    const endMs = this.#clock.monotonicMs() + DRY_RUN_MS_MAX;
+    const endMs = this.#clock.monotonicMs() + this.#dryRunMsMax;
     const run: DryRun = { wanted: new Map(), bytes: 0, endMs, isComplete: true, mustWait: false };
     this.#dryRun = run;
     this.attempt(lookUp);

@@ -9,6 +9,8 @@ export interface StoreLimits {
   readonly fetchedBytesMax: number;
   /** The store reads ahead once slow reads have blocked it for this long (disk-speed.ts). */
   readonly blockedMsMax: number;
+  /** A dry run cannot pause, and one transaction may have thousands of ranges. */
+  readonly dryRunMsMax: number;
   /** After this many fetches, it tries blocking reads again. */
   readonly slowFetches: number;
   /** The index writes its recent changes to a run at this number. A start reads at most so many. */
@@ -32,6 +34,7 @@ export const STORE_LIMITS: StoreLimits = {
   directoryCacheBytes: 8 * MIB,
   fetchedBytesMax: 32 * MIB,
   blockedMsMax: 4,
+  dryRunMsMax: 20,
   slowFetches: 4_096,
   recentChangesMax: 16_384,
   sliceKeys: 2_000,

@@ -8,6 +8,7 @@ export const TINY_LIMITS: StoreLimits = {
   directoryCacheBytes: 256,
   fetchedBytesMax: 65_536,
   blockedMsMax: 4,
+  dryRunMsMax: 20,
   slowFetches: 64,
   recentChangesMax: 16,
   sliceKeys: 4,
@@ -30,6 +31,7 @@ export function randomLimits(random: Random): StoreLimits {
     sliceKeys: 1 + randomBelow(random, 8),
     fetchedBytesMax: randomBelow(random, 200_000),
     blockedMsMax: 4,
+    dryRunMsMax: 20,
     slowFetches: 1 + randomBelow(random, 200),
   };
 }
