@@ -90,9 +90,12 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
     it(
       "starts on one machine, which prints the join commands",
       async () => {
+        const roles = "get nodes -l node-role.kubernetes.io/control-plane -o name";
         const said = await start("a", "init --node-name a");
+        expect(await kubectl("a", roles)).toBe("node/a");
         const [, join = ""] = /sagong (join .* --control-plane .*)/.exec(said) ?? [];
         await start("b", `${join} --node-name b`);
+        expect(await kubectl("a", roles)).toBe("node/a\nnode/b");
         const ofThird = await start("c", `${await plane.joinArguments("b")} --node-name c`);
         expect(ofThird).toContain("Store (3 members)");
         await waitUntilReady("c", "node/a node/b node/c");

@@ -58,7 +58,10 @@ export class MachineTasks {
   readonly removed: Promise<never>;
   /** Resolves after the first answer from the cluster. */
   readonly checked: Promise<void>;
+  /** Resolves when the machine's node has the machine's ID and role. */
+  readonly registered: Promise<void>;
   #resolveChecked: () => void = () => {};
+  #resolveRegistered: () => void = () => {};
   #remove: (error: MachineRemovedError) => void = () => {};
 
   constructor(options: MachineTasksOptions, dependencies: MachineTasksDependencies) {
@@ -70,6 +73,9 @@ export class MachineTasks {
     this.removed.catch(() => {}); // Prevents an unhandled rejection while no caller awaits it.
     this.checked = new Promise((resolve) => {
       this.#resolveChecked = resolve;
+    });
+    this.registered = new Promise((resolve) => {
+      this.#resolveRegistered = resolve;
     });
     this.#done = this.#poll();
   }
@@ -114,6 +120,7 @@ export class MachineTasks {
       if (node) await this.#register();
       return false;
     }
+    this.#resolveRegistered();
     const known = certificatesOf(node);
     const added = this.#options.certificates().filter((serial) => !known.includes(serial));
     if (added.length > 0)
@@ -148,6 +155,7 @@ export class MachineTasks {
     const patch = { metadata: { annotations, labels } };
     const { signal } = this.#closing;
     await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge", signal });
+    this.#resolveRegistered();
   }
 
   async #handleRequests(node: Node): Promise<void> {

@@ -4,7 +4,7 @@
  * to requests from the cluster.
  */
 import { join } from "node:path";
-import { anySignal, delay, seededRandom } from "@sagong/base";
+import { anySignal, delay, seededRandom, untilAborted } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { exitOnRestart } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
@@ -42,24 +42,27 @@ export async function runMachine(
   { layout, id, memberChange, isAlone }: OpenedMachine,
   { isSingle, ...dependencies }: ClusterDependencies & { readonly isSingle: boolean },
 ): Promise<RunningCluster> {
-  let lost: Promise<never> | undefined;
+  let tasks: MachineTasks | undefined;
   // Cancels the start if the machine was removed while it was off. Otherwise the start would wait
   // for the store forever.
   const removal = new AbortController();
+  const signal = anySignal([dependencies.signal, removal.signal]);
   if (isSingle) exitOnRestart(dependencies.signal);
   const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
   const cluster = await run(layout, {
     ...dependencies,
-    signal: anySignal([dependencies.signal, removal.signal]),
+    signal,
     memberChange,
     companion: async (parts, pki) => {
       const companion = await startMachineServices(layout, { ...dependencies, parts, pki, id });
-      lost = companion.tasks.removed;
-      lost.catch((error: unknown) => removal.abort(error));
+      tasks = companion.tasks;
+      tasks.removed.catch((error: unknown) => removal.abort(error));
       return companion;
     },
   });
   try {
+    // Commands that follow the start find the control plane by the role of its nodes.
+    if (tasks) await untilAborted(tasks.registered, signal);
     if (isAlone) await removeLostMachines(layout, dependencies);
   } catch (error) {
     await cluster.close();
@@ -70,7 +73,7 @@ export async function runMachine(
     await endBackups();
     await cluster.close();
   };
-  return { ...cluster, lost, close };
+  return { ...cluster, lost: tasks?.removed, close };
 }
 
 /** Starts the machine's automatic backups, if it has any. Returns the function that ends them. */
