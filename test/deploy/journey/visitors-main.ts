@@ -12,10 +12,15 @@ import type { Visit } from "./visitors.js";
 /** Each server gets a request at this interval, whether or not it has answered the last one. */
 const INTERVAL_MS = 100;
 const TIMEOUT_MS = 5_000;
+/**
+ * Less than the ingress's 75 s. Without a timeout, Node ignores the limit that the server announces,
+ * and may send a request while the server closes the connection.
+ */
+const IDLE_MS = 60_000;
 
 const [domain = "", rootFile = "", ...addresses] = process.argv.slice(2);
 const secureContext = createSecureContext({ ca: readFileSync(rootFile) });
-const kept = new Agent({ secureContext, keepAlive: true });
+const kept = new Agent({ secureContext, keepAlive: true, timeout: IDLE_MS });
 const KINDS = [
   { method: "GET", path: "/", agent: new Agent({ secureContext }) },
   { method: "GET", path: "/api/newest", agent: kept },
