@@ -12,7 +12,7 @@ import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.js";
 export function whyOciUnavailable(): string | undefined {
   if (process.platform !== "linux") return "it needs Linux";
   if (process.getuid?.() !== 0 || !canOverrideFiles()) {
-    return "it needs root, with the right to mount; other users need `sagong start` without --single";
+    return "it needs root, with the right to mount; other users need the separate processes that `sagong start` runs by default";
   }
   return hasOverlay() ? findMissingHostRequirement() : NO_OVERLAY;
 }
