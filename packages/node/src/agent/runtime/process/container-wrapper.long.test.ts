@@ -73,7 +73,9 @@ async function runAndSignal(
     const ended = once(wrapper, "exit");
     const { pid = 0 } = wrapper;
     const isOfAll = signal === "SIGTERM" && !to;
-    while (!existsSync(join(folder, isOfAll ? "ready" : "pid"))) await sleep(to ? 0 : 2);
+    // Like the agent, wait for "pid": the program can be ready before the wrapper has set its traps.
+    const files = isOfAll ? ["pid", "ready"] : ["pid"];
+    while (!files.every((name) => existsSync(join(folder, name)))) await sleep(to ? 0 : 2);
     const child = Number(to && readFileSync(join(folder, "pid"), "utf8").split(" ")[1]);
     process.kill(child || (isOfAll ? -pid : pid), signal);
     await ended;
