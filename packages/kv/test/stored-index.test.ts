@@ -384,6 +384,20 @@ describe("a member with a slow disk", () => {
     expectOnlyReadsAhead();
   });
 
+  // On a busy member, each wait lasts as long as a request. So their number sets the pace.
+  it("fetches the blocks for many steps of a compaction together", async () => {
+    const { state, channel } = await startCold();
+    const keys = KEYS.filter((_, i) => i % 4 === 0);
+    await Promise.all(keys.map((key) => channel.unary(kv.put, putOf(key))));
+    const waits = vi.spyOn(state.store.reads, "onGateOpened");
+    await channel.unary(
+      kv.compact,
+      CompactionRequest.create({ revision: state.store.revision, physical: true }),
+    );
+    expect(state.store.operations.compactedVersions).toBe(keys.length);
+    expect(waits.mock.calls.length).toBeLessThan(5);
+  });
+
   it.each([
     ["old changes of all keys", "key.", 2, KEYS.length + SCATTERED.length],
     ["old changes of a few keys", "key-020", 2, 21],

@@ -112,10 +112,10 @@ export class BlockCleaner {
   }
 
   /** The dry run of `sweep`. */
-  lookUp(versionsMax: number): void {
+  lookUp(versionsMax: number, blocksMax: number = Math.ceil(versionsMax / BLOCK_COST)): void {
     const log = this.#log;
     const { dying = [], places = [] } = this.#sweep ?? {};
-    const blocks = dying.slice(-Math.ceil(versionsMax / BLOCK_COST));
+    const blocks = dying.slice(-blocksMax);
     for (const { first } of blocks) {
       log.reads.attempt(() => {
         const entry = this.#directory.find(first);
@@ -126,12 +126,14 @@ export class BlockCleaner {
     if (blocks.length > 0) return;
     let cost = 0;
     for (const place of places.slice(-versionsMax).toReversed()) {
-      const { run, isWorth } = this.#findSmallBlocks(place);
-      for (const entry of isWorth ? run : []) {
-        log.wantDeadList(entry);
-        log.wantBlock(entry);
-      }
-      cost += run.length;
+      log.reads.attempt(() => {
+        const { run, isWorth } = this.#findSmallBlocks(place);
+        for (const entry of isWorth ? run : []) {
+          log.wantDeadList(entry);
+          log.wantBlock(entry);
+        }
+        cost += run.length;
+      });
       if (cost >= versionsMax + RUN_BLOCKS_MAX) return;
     }
   }

@@ -27,6 +27,8 @@ interface Walk {
 
 /** Cost of a block that need not be read, relative to a version. */
 const SKIP_COST = 0.5;
+/** Versions or blocks that one wait for the disk prepares. Their pages must fit the directory's cache. */
+const ITEMS_PER_WAIT = 300;
 
 export class CleanUp {
   readonly #data: StoredData;
@@ -78,9 +80,15 @@ export class CleanUp {
     return removed;
   }
 
-  /** The dry run of `step`. */
+  /** The dry run of `step`. Each wait queues behind requests, so it also serves the next steps. */
   lookUp(versionsMax: number): void {
-    if (!this.#walk || !this.#isWalking) return this.#cleaner.lookUp(versionsMax);
+    const { reads } = this.#data.log;
+    reads.continueAfter(() => this.#lookUpWork(versionsMax));
+    if (reads.shouldLookFurther) this.#lookUpWork(ITEMS_PER_WAIT, ITEMS_PER_WAIT);
+  }
+
+  #lookUpWork(versionsMax: number, blocksMax?: number): void {
+    if (!this.#walk || !this.#isWalking) return this.#cleaner.lookUp(versionsMax, blocksMax);
     const { log, index } = this.#data;
     const walk = { ...this.#walk };
     const lookUpBlock = (entry: BlockEntry): void =>
