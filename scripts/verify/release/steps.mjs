@@ -192,7 +192,7 @@ export const STEPS = [
     ),
     name: "bench-memory",
   },
-  benchmark("scale", 50, "a cluster of Kubernetes' largest size"),
+  benchmark("scale --limit 7200", 50, "a cluster of Kubernetes' largest size"),
 ];
 
 /** @param {string} words @param {number} minutes @param {string} checks @returns {Step} */
