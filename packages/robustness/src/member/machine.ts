@@ -114,6 +114,10 @@ export class Machine implements SimulatedMember {
     return !composed.raft.inspect().isRejoining;
   }
 
+  get waitsForSlowJob(): boolean {
+    return this.#process?.waitsForSlowJob ?? false;
+  }
+
   get failure(): unknown {
     return this.#failure;
   }

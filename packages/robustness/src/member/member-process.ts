@@ -30,7 +30,7 @@ import { ProcessGate } from "../world/process-gate.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import type { MemberClock } from "./member-clock.js";
 import { nodeOf } from "./member-config.js";
-import { createSimulatedJobThread } from "./simulated-job-thread.js";
+import { createSimulatedJobThread, type SimulatedJobThread } from "./simulated-job-thread.js";
 
 export interface MemberProcessOptions {
   readonly name: string;
@@ -63,6 +63,7 @@ export class MemberProcess {
   readonly #host: Host;
   readonly #logger: Logger;
   #composed: RunningMember | undefined;
+  #jobThread: SimulatedJobThread | undefined;
   #fatal: { readonly error: unknown } | undefined;
   #isClosing = false;
 
@@ -84,6 +85,10 @@ export class MemberProcess {
 
   get composed(): RunningMember | undefined {
     return this.#composed;
+  }
+
+  get waitsForSlowJob(): boolean {
+    return this.#jobThread?.isInSlowCall() ?? false;
   }
 
   get isClosing(): boolean {
@@ -121,6 +126,7 @@ export class MemberProcess {
       },
       { clock, logger, connect: (url) => this.#connect(nodeOf(url)) },
     );
+    this.#jobThread = createSimulatedJobThread(clock, seededRandom(randomSeed));
     const composed = await startMember(config, {
       identity,
       disk,
@@ -140,7 +146,7 @@ export class MemberProcess {
       segmentBytes,
       heldBytesMax,
       storeLimits,
-      jobThread: createSimulatedJobThread(clock, seededRandom(randomSeed)),
+      jobThread: this.#jobThread,
       ...(idleFollowers ? { idleFollowers, isIdle: () => true } : {}),
       ...(aroundLog ? { aroundLog } : {}),
     });

@@ -14,6 +14,8 @@
  *    of disk space while it reached no healthy majority. That alarm is for the whole cluster.
  *    The excuse ends when no member has had trouble for a while.
  * E4 a member that needs a snapshot from a leader whose disk is slow or hangs.
+ * E5 a majority with a member that needs a snapshot, while that member waits for a slow job thread.
+ *    The thread verifies the snapshot. The time counts from the thread's last call.
  */
 import { isEtcdError } from "@sagong/kv/client";
 import type { Outcome, Violation } from "../history/history.js";
@@ -94,8 +96,13 @@ export class ProgressChecker {
     this.#recordLeaderFaults();
     const before = this.#healthySinceMs;
     const majorities = health.majorities();
+    const isVerifying = (member: Machine): boolean =>
+      member.waitsForSlowJob && this.#needsSnapshot(member); // Exception E5 of the file comment.
     this.#healthySinceMs = new Map(
-      majorities.map(namesOf).map((names) => [names, before.get(names) ?? nowMs]),
+      majorities
+        .filter((majority) => !majority.some(isVerifying))
+        .map(namesOf)
+        .map((names) => [names, before.get(names) ?? nowMs]),
     );
     const sinceOf = (majority: readonly Machine[]): number =>
       this.#healthySinceMs.get(namesOf(majority)) ?? nowMs;
@@ -150,14 +157,17 @@ export class ProgressChecker {
     return troubles.map((trouble) => `${member.name} ${trouble}`);
   }
 
+  #needsSnapshot(member: Machine): boolean {
+    const snapshotIndex = this.#leader?.member.raftView()?.log.snapshot.index ?? 0;
+    return (member.raftStatus()?.lastIndex ?? 0) < snapshotIndex;
+  }
+
   #isExcused(member: Machine): boolean {
     const { cluster, health } = this.#options;
     const leader = this.#leader?.member;
     if (!leader || leader === member) return false;
-    const needsSnapshot =
-      (member.raftStatus()?.lastIndex ?? 0) < (leader.raftView()?.log.snapshot.index ?? 0);
-    if (needsSnapshot && leader.disk.faults.activeFaults(cluster.world.nowMs).length > 0)
-      return true; // Exception E4 of the file comment.
+    const hasDiskFault = leader.disk.faults.activeFaults(cluster.world.nowMs).length > 0;
+    if (hasDiskFault && this.#needsSnapshot(member)) return true; // Exception E4 of the file comment.
     const others = cluster.members.filter((other) => other !== leader);
     const isInMajority = health.majorities().some((majority) => majority.includes(leader));
     const link = health.linkQualityOf(member, leader);
