@@ -152,7 +152,7 @@ describe("BlockFiles", () => {
     await truncate(path, 299);
     const cut = "block file 0000000000000001.blocks has 299 bytes at offset 0, expected 300";
     expect(() => files.readSync(at({}))).toThrow(cut);
-    await expect(files.read([at({})])).rejects.toThrow(cut);
+    await expect(files.read([at({})])).rejects.toMatchObject({ message: cut, isDamage: true });
     await expect(files.read([at({ file: 9 })])).rejects.toThrow("is missing");
     await files.close();
   });

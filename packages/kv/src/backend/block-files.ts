@@ -258,5 +258,6 @@ function expectBytes(count: number, run: readonly BlockReference[]): void {
   const [{ file, offset }] = run as [BlockReference]; // A run has at least one.
   throw new BackendError(
     `block file ${nameOf(file)} has ${count} bytes at offset ${offset}, expected ${expected}`,
+    { isDamage: true },
   );
 }

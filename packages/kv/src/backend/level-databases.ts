@@ -4,6 +4,7 @@ import { link, mkdir, open, readdir, readFile, rename, rm, stat, truncate } from
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type * as Library from "classic-level";
+import { BackendError } from "./backend-error.js";
 import type {
   Database,
   DatabaseBatch,
@@ -104,7 +105,8 @@ async function truncateLog(dir: string): Promise<void> {
     if (end === log.length) continue;
     const later = await Promise.all(names.slice(i + 1).map((one) => stat(join(dir, one))));
     if (later.some(({ size }) => size > 0)) {
-      throw new Error(`${path} is damaged at offset ${end} of ${log.length}, with a log behind it`);
+      const message = `${path} is damaged at offset ${end} of ${log.length}, with a log behind it`;
+      throw new BackendError(message, { isDamage: true });
     }
     await runWithLock(dir, async () => {
       await truncate(path, end);

@@ -26,8 +26,11 @@ export interface OpenFolderOptions extends DatabaseLocation {
 export const BUFFERED_BYTES_MAX: number = 4 * 1024 * 1024;
 /** A start counts this many batches of references. Those of a larger store are counted later. */
 const COUNTS_AT_START = 4;
-/** LevelDB's messages about files that have changed or disappeared since it wrote them. */
-const DAMAGED = /^Corruption:|No such file or directory/;
+/**
+ * LevelDB's messages about files that have changed or disappeared since it wrote them. It reports a
+ * table that is too short as an invalid argument (util/env_posix.cc).
+ */
+const DAMAGED = /^Corruption:|No such file or directory|\.ldb: Invalid argument$/;
 
 export function bufferedBytesMax(place: OpenFolderOptions): number {
   return place.bufferedBytesMax ?? BUFFERED_BYTES_MAX;

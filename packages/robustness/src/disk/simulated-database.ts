@@ -225,7 +225,7 @@ export class SimulatedDatabase {
       return `LevelDB's log lost its last ${lost} batches`;
     }
     if (this.#pairs.size === 0) return undefined;
-    this.unreadable = "Corruption: truncated block read";
+    this.unreadable = "IO error: 000005.ldb: Invalid argument";
     return "a table lost its end";
   }
 
