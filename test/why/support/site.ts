@@ -34,6 +34,11 @@ export class Site {
   async open(labels: Readonly<Record<string, string>> = {}): Promise<void> {
     const metadata = { name: this.namespace, labels };
     await this.apply({ apiVersion: "v1", kind: "Namespace", metadata });
+    // A pod that comes before the account cannot mount its token, which is not the planted failure.
+    await this.until("the default service account exists", async () => {
+      const accounts = await this.client.serviceAccounts.list({ namespace: this.namespace });
+      return accounts.some((account) => account.metadata.name === "default");
+    });
   }
 
   /** Creates a second namespace for this failure. */

@@ -30,6 +30,7 @@ import type { PodsExplainer } from "../services/explain-endpoints.js";
 import { policiesOf } from "../services/explain-policy.js";
 import { explainClaim } from "../storage/explain-claim.js";
 import { transientFor } from "../unobserved-change.js";
+import { timeOf } from "./container-events.js";
 import { withDeeperCauses } from "./deeper-causes.js";
 import { explainContainer, type LocatedContainer } from "./explain-container.js";
 import { explainDependencies } from "./explain-dependencies.js";
@@ -289,7 +290,7 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
   if (missing.length > 0) return missing;
   const about = nameOf("pod", pod);
   const failed = facts.events(pod).findLast(({ reason = "" }) => START_EVENTS.includes(reason));
-  if (failed) {
+  if (failed && !isSetUpSince(pod, failed)) {
     const path = explainMissingPath(facts, pod, messageOf(failed));
     if (path) return [path];
     if (messageOf(failed).includes("OOM-killed")) return [explainTinyLimit(pod, failed)];
@@ -308,6 +309,12 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
     ];
   }
   return [];
+}
+
+/** Whether the node has set up the pod's volumes and network after this event. */
+function isSetUpSince({ status }: Pod, event: Event): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === "PodReadyToStartContainers");
+  return ready?.status === "True" && Date.parse(ready.lastTransitionTime ?? "") >= timeOf(event);
 }
 
 /** The limits of the containers also apply to the runtime's process that sets up the pod. */

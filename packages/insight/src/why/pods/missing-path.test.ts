@@ -94,3 +94,17 @@ describe("explainMissingPath()", () => {
     expect(answer.evidence?.[0]).toContain("mount.nfs: Connection timed out");
   });
 });
+
+describe("a failed mount of a pod whose volumes and network are ready", () => {
+  it.each([
+    ["is over if it came before", "2026-01-01T00:00:08Z", /^is being started by/],
+    ["counts if it came later", "2026-01-01T00:00:12Z", /^cannot start: its volumes/],
+  ])("%s", (_, lastTimestamp, text) => {
+    const lastTransitionTime = "2026-01-01T00:00:10Z";
+    const conditions = [{ type: "PodReadyToStartContainers", status: "True", lastTransitionTime }];
+    const pod = { ...podOf("web", { spec: { nodeName: "node-1" } }), status: { conditions } };
+    const event = { apiVersion: "v1", kind: "Event", metadata: {}, reason: "FailedMount" };
+    const failed = { ...event, involvedObject: { name: "web" }, lastTimestamp };
+    expect(explainGivenPod([pod, NODE, failed]).text).toMatch(text);
+  });
+});
