@@ -15,6 +15,7 @@ const alias = [
 ];
 
 const PACKAGE_TEST = "test/package/package.test.ts";
+const MIXED_PLANES_TEST = "test/machines/mixed-planes.test.ts";
 const KEEP_LOGS = "test/support/keep-logs.ts";
 
 const besideSource = (suffix: string): string[] => [
@@ -101,9 +102,20 @@ export default defineConfig({
           // Real processes, sockets and clients.
           name: "system",
           include: ["test/*/**/*.test.ts"],
-          exclude: [PACKAGE_TEST, ...JOURNEYS],
+          exclude: [PACKAGE_TEST, MIXED_PLANES_TEST, ...JOURNEYS],
           ...longSettings,
           ...systemSettings,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          // Needs two processors: kubectl waits only 10 s for a server that all clients move to.
+          name: "alone",
+          include: [MIXED_PLANES_TEST],
+          ...systemSettings,
+          sequence: { groupOrder: 2 },
+          maxWorkers: 1,
         },
       },
       {
@@ -112,7 +124,7 @@ export default defineConfig({
           name: "journeys",
           include: JOURNEYS,
           ...systemSettings,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
           // Each of these files needs about one processor.
           maxWorkers: hasOwnNetworks ? 2 : 1,
         },

@@ -51,7 +51,7 @@ journeys, simulations, chaos and comparisons: npm run verify lists them`,
 
 /** @type {Suite} */
 export const LONG_TESTS = {
-  words: ["--project=package", "--project=system", "--project=long"],
+  words: ["--project=package", "--project=system", "--project=long", "--project=alone"],
   notRun: "the slowest system tests: npm run verify -- journeys",
 };
 

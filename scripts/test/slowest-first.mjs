@@ -11,7 +11,6 @@ const SLOWEST = [
   "test/main-job.test.ts",
   "test/package/package.test.ts",
   "test/store/chaos-network.test.ts",
-  "test/machines/mixed-planes.test.ts",
   "test/package/upgrade.test.ts",
   "test/store/members.test.ts",
   "test/kubernetes/kubectl.test.ts",
@@ -28,7 +27,7 @@ const SLOWEST = [
 ];
 
 /** A worker is replaced when the project changes, so each project's files stay together. */
-const PROJECTS = ["unit", "package", "system", "long", "journeys"];
+const PROJECTS = ["unit", "package", "system", "long", "alone", "journeys"];
 
 /** `npm run verify -- flakes --shuffle` asks for a random order in each project. */
 const shuffleSeed = process.env["TEST_SHUFFLE"] === "true" ? process.env["TEST_SEED"] : undefined;
