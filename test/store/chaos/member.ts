@@ -157,7 +157,7 @@ export class ChaosMember {
       prefix: [
         ...network.launchPrefix(this.name),
         ...(memory?.launchPrefix ?? []),
-        ...this.surroundings.launchPrefix,
+        ...this.surroundings.prepareLaunch(),
       ],
       onOutput: (chunk) => {
         this.#log.write(chunk);

@@ -1,5 +1,13 @@
 /** Checks that surroundings.c intercepts the functions that Node.js and LevelDB really call. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -22,7 +30,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
 
   /** Runs a program and returns its output. `root` is its `process.argv[1]`. */
   async function node(program: string): Promise<string> {
-    const [env = "", ...words] = surroundings.launchPrefix;
+    const [env = "", ...words] = surroundings.prepareLaunch();
     const { stdout, stderr } = await run(env, [...words, process.execPath, "-e", program, root]);
     expect(stderr).toBe("");
     return stdout.trim();
@@ -74,6 +82,21 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     const bytes = writes.reduce((sum, { length }) => sum + length, 0);
     expect(bytes).toBeGreaterThan(0);
     expect(bytes).toBeLessThan(Number(log.size));
+  });
+
+  // A kill ends a write at any page boundary, so inside a record's fields or inside its bytes.
+  it.each([20, 4096])("continues a journal whose last record has only %i bytes", async (bytes) => {
+    const path = join(root, "torn");
+    writeFileSync(path, Buffer.alloc(8192));
+    surroundings.clearJournal();
+    await node(`require("node:fs").writeFileSync(process.argv[1] + "/torn", "first")`);
+    truncateSync(surroundings.journal, bytes);
+    for (const text of ["a", "bc"]) {
+      await node(`require("node:fs").appendFileSync(process.argv[1] + "/torn", "${text}")`);
+    }
+    const files = unsyncedFiles(readFileSync(surroundings.journal));
+    const { writes } = files.get(statSync(path, { bigint: true }).ino) ?? {};
+    expect(writes).toMatchObject([{ length: 1 }, { length: 2 }]);
   });
 
   it("fails syncs and durable writes on request", async () => {

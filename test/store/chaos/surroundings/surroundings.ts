@@ -8,6 +8,7 @@ import { closeSync, openSync, readFileSync, truncateSync, writeFileSync, writeSy
 import { constants } from "node:os";
 import { join } from "node:path";
 import { repositoryRoot } from "../../../support/repository-root.js";
+import { completeBytes } from "./unsynced-writes.js";
 
 /** The 64-bit fields of `struct control`, in the same order. */
 const SWITCHES = [
@@ -61,9 +62,12 @@ export class SystemFaultControl {
   }
 
   /**
-   * Command prefix. `env` preloads the library for the program that it executes, not for itself.
+   * Returns the command prefix for the next process. `env` preloads the library for the program that
+   * it executes, not for itself.
    */
-  get launchPrefix(): readonly string[] {
+  prepareLaunch(): readonly string[] {
+    // A kill may have cut the last record short, and the next process appends to the journal.
+    truncateSync(this.journal, completeBytes(readFileSync(this.journal)));
     return [
       "env",
       `LD_PRELOAD=${this.#library}`,

@@ -80,6 +80,13 @@ export function withoutUnsynced(
   return result;
 }
 
+/** Length of the journal without an incomplete last record. */
+export function completeBytes(journal: Buffer): number {
+  let bytes = 0;
+  for (const { old } of recordsOf(journal)) bytes += RECORD_BYTES + old.length;
+  return bytes;
+}
+
 function* recordsOf(journal: Buffer): Generator<JournalRecord> {
   let at = 0;
   // If a process died while writing its last record, it had not yet started the write that the
