@@ -9,6 +9,7 @@ import {
   existsSync,
   openSync,
   readFileSync,
+  readSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -33,9 +34,16 @@ export interface OutputPumpOptions {
 const DRAIN_LIMIT_MS = 2_000;
 /** Maximum buffered bytes per stream of a client. After that the container must wait, as under containerd. */
 const CLIENT_BYTES = 256 * 1024;
+/** The largest capacity that a process without root can give a pipe. See pipe(7). */
+const PIPE_BYTES_MAX = 1024 * 1024;
 
 /** Output for one client, starting from the moment it connected. */
 export type OutputTap = Readonly<Record<LogStreamName, PassThrough>>;
+
+interface OpenPipe {
+  readonly fd: number;
+  readonly socket: Socket;
+}
 
 const STREAMS = ["stdout", "stderr"] as const;
 
@@ -55,7 +63,7 @@ export class OutputPump {
   /** Tells the wrapper that this process reads the pipes. */
   readonly #agentFile: string;
   readonly #writer: CriLogWriter;
-  readonly #sockets: Socket[] = [];
+  readonly #pipes: OpenPipe[] = [];
   readonly #closed: Promise<void>[] = [];
   readonly #clock: Clock;
   readonly #taps = new Set<OutputTap>();
@@ -71,13 +79,6 @@ export class OutputPump {
   constructor(options: OutputPumpOptions) {
     this.#clock = options.clock;
     this.#agentFile = join(options.folder, "agent");
-    try {
-      writeFileSync(this.#agentFile, `${process.pid}\n`);
-    } catch (error) {
-      // On a full disk, the wrapper does not learn about this process. The wrapper then saves what
-      // it finds in the pipes, and `recoverOutput` adds that to the log.
-      if (!hasCode(error, "ENOSPC")) throw error;
-    }
     this.#finishing = new Promise((resolve) => {
       this.#finish = resolve;
     });
@@ -87,6 +88,14 @@ export class OutputPump {
       onError: options.onError,
     });
     for (const stream of STREAMS) this.#read(stream, options);
+    // The pipes must be open first. A wrapper that finds this file exits without saving their data.
+    try {
+      writeFileSync(this.#agentFile, `${process.pid}\n`);
+    } catch (error) {
+      // On a full disk, the wrapper does not learn about this process. The wrapper then saves what
+      // it finds in the pipes, and `recoverOutput` adds that to the log.
+      if (!hasCode(error, "ENOSPC")) throw error;
+    }
   }
 
   /**
@@ -128,7 +137,7 @@ export class OutputPump {
     // Remove this file first. From then on, the wrapper saves any unread output.
     rmSync(this.#agentFile, { force: true });
     this.release();
-    for (const socket of this.#sockets) socket.destroy();
+    for (const pipe of this.#pipes) drainAndClose(pipe);
     await Promise.all(this.#closed);
     for (const { stdout, stderr } of this.#taps) for (const one of [stdout, stderr]) one.end();
     await this.#writer.close();
@@ -154,6 +163,19 @@ export class OutputPump {
       void Promise.all(waits).then(() => socket.resume());
     });
     socket.on("error", options.onError);
-    this.#sockets.push(socket);
+    this.#pipes.push({ fd, socket });
   }
+}
+
+/** Emits the unread output first. A wrapper that has just found the agent's file does not save it. */
+function drainAndClose({ fd, socket }: OpenPipe): void {
+  if (socket.destroyed) return;
+  while (socket.readableLength > 0) socket.read();
+  const rest = Buffer.allocUnsafe(PIPE_BYTES_MAX);
+  try {
+    socket.emit("data", rest.subarray(0, readSync(fd, rest)));
+  } catch (error) {
+    if (!hasCode(error, "EAGAIN")) socket.emit("error", error);
+  }
+  socket.destroy();
 }
