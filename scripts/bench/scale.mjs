@@ -8,6 +8,7 @@ const HELP = `npm run bench -- scale [flags]
 
 Starts a cluster with simulated nodes, fills it with deployments, updates a tenth of them, and leaves
 it idle. Reports times, the latency of writes, CPU time and memory. Needs Linux.
+The exit code is 1 if a write fails.
 
   --nodes N        number of simulated nodes (default 5000)
   --pods N         number of pods, at most 100 per node (default 150000)
@@ -40,3 +41,4 @@ const record = await runPhases({ ...flags, portOffset: flags["port-offset"] });
 console.log(`\n${reportOf(record)}`);
 if (flags.json !== undefined)
   writeFileSync(flags.json, `${JSON.stringify(record, undefined, 2)}\n`);
+if (record.phases.some(({ writes }) => writes?.failed)) process.exitCode = 1;

@@ -32,7 +32,7 @@ export {
 } from "./process-identity.js";
 export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./process-metrics.js";
 // Requests to other machines
-export { CONNECT_OPTIONS } from "./outgoing/connect-options.js";
+export { CONNECT_OPTIONS, KEEP_ALIVE_OPTIONS } from "./outgoing/connect-options.js";
 export { openProxyTunnel } from "./outgoing/open-proxy-tunnel.js";
 export { failConnection, OutgoingAgent } from "./outgoing/outgoing-agent.js";
 export { OutgoingSettings, outgoingSettings } from "./outgoing/outgoing-settings.js";

@@ -3,7 +3,13 @@ import { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { errorText } from "@sagong/base";
-import { addressOf, failConnection, openProxyTunnel, outgoingSettings } from "@sagong/base/real";
+import {
+  addressOf,
+  failConnection,
+  KEEP_ALIVE_OPTIONS,
+  openProxyTunnel,
+  outgoingSettings,
+} from "@sagong/base/real";
 import { usesTls } from "./choose-context.js";
 import type { Kubeconfig } from "./kubeconfig.js";
 
@@ -11,8 +17,8 @@ import type { Kubeconfig } from "./kubeconfig.js";
 export function createAgent(config: Kubeconfig, signal: AbortSignal): HttpAgent {
   const { server, proxyUrl, caData: ca } = config;
   const agent = usesTls(server)
-    ? new HttpsAgent({ keepAlive: true, ...tlsOptionsOf(config) })
-    : new HttpAgent({ keepAlive: true });
+    ? new HttpsAgent({ ...KEEP_ALIVE_OPTIONS, ...tlsOptionsOf(config) })
+    : new HttpAgent(KEEP_ALIVE_OPTIONS);
   if (proxyUrl === undefined) return agent;
   const proxy = new URL(proxyUrl);
   agent.createConnection = (options, callback) => {

@@ -66,6 +66,25 @@ it("a write is not sent twice", async () => {
   expect(asked).toEqual(["POST", "POST"]);
 });
 
+it("an idle connection closes before the server's timeout, but a silent watch stays open", async () => {
+  const server = createServer({ keepAliveTimeout: 2_000 });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const client = new RestConnection({ ...config, server: `http://127.0.0.1:${port}` });
+  onTestFinished(() => void server.close());
+  onTestFinished(() => client.close());
+  const send = async () => {
+    const answer = client.json({ method: "POST", path: "/" });
+    const [{ socket }, response] = await once(server, "request");
+    return { socket, finish: () => response.end("{}") && answer };
+  };
+  server.on("timeout", () => {}); // With a listener, only the client closes connections.
+  await (await send()).finish();
+  const [silent, idle] = [await send(), await send()];
+  await Promise.all([once(idle.socket, "end"), idle.finish()]);
+  expect(await silent.finish()).toEqual({});
+});
+
 describe("a write on a new TLS connection", () => {
   /**
    * Closes the first connections during their handshake. Closes later connections when they request

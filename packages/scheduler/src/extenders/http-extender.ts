@@ -11,7 +11,7 @@ import type { Stored } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
-import { OutgoingAgent, readStream } from "@sagong/base/real";
+import { KEEP_ALIVE_OPTIONS, OutgoingAgent, readStream } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 import type { Refusal } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -45,8 +45,8 @@ export class HttpExtender {
     this.#dependencies = dependencies;
     this.#isSecure = settings.url.startsWith("https:");
     this.#agent = this.#isSecure
-      ? new OutgoingAgent({ keepAlive: true, ...tlsOptions(settings) })
-      : new HttpAgent({ keepAlive: true });
+      ? new OutgoingAgent({ ...KEEP_ALIVE_OPTIONS, ...tlsOptions(settings) })
+      : new HttpAgent(KEEP_ALIVE_OPTIONS);
   }
 
   close(): void {

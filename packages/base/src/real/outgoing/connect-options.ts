@@ -7,3 +7,13 @@
 export const CONNECT_OPTIONS: { readonly autoSelectFamilyAttemptTimeout: number } = {
   autoSelectFamilyAttemptTimeout: 1_500,
 };
+
+/**
+ * Options for an HTTP agent that closes idle connections before the server does. Otherwise a request
+ * may cross the server's close, and fail. Without a timeout, Node also ignores the server's
+ * `Keep-Alive` header. API servers wait for 90 s, and many load balancers for 60 s.
+ */
+export const KEEP_ALIVE_OPTIONS: { readonly keepAlive: true; readonly timeout: number } = {
+  keepAlive: true,
+  timeout: 50_000,
+};
