@@ -18,8 +18,11 @@ type Buckets = readonly (readonly [name: string, pairs: readonly Pair[]])[];
 
 const PAGE_BYTES = 4_096;
 const FIRST_PAGE = 3;
-/** bbolt trusts the length of this list, and reads past the end of the file. */
-const FREE_LIST_CRASH = /\(\*DB\)\.loadFreelist/;
+/**
+ * bbolt trusts the keys of branch pages and the list of free pages, and reads past the end of the
+ * file. We read neither.
+ */
+const KNOWN_CRASH = /\(\*Cursor\)\.searchPage|\(\*DB\)\.loadFreelist/;
 /** bbolt also trusts the number of further pages of that list, and may count them for minutes. */
 const FREE_LIST_OVERFLOW_AT = 2 * PAGE_BYTES + 12;
 
@@ -52,7 +55,7 @@ export const target: Target = {
     const buckets = tryParse(DamagedFileError, () => readBuckets(input));
     if (!buckets || input.readUInt32LE(FREE_LIST_OVERFLOW_AT) > 0) return;
     const args = ["snapshot", "status", "db", "--write-out=json"];
-    const { isOk, output } = run(args, { db: input }, FREE_LIST_CRASH);
+    const { isOk, output } = run(args, { db: input }, KNOWN_CRASH);
     if (!isOk) return; // etcd also checks the list of free pages, which we do not read.
     const parts = buckets.flatMap(([name, pairs]) => [Buffer.from(name), ...pairs.flat()]);
     const { hash } = JSON.parse(output) as { readonly hash: number }; // etcdctl's format.
