@@ -10,6 +10,7 @@ import {
   removeNamespace,
   makeSharedMount,
 } from "./keep-namespace.js";
+import { makeNamespace } from "./network-namespace.js";
 
 const isRoot = process.platform === "linux" && process.getuid?.() === 0 && canOverrideFiles();
 
@@ -39,6 +40,15 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
     await removeNamespace(path);
     expect(readdirSync(folder)).toEqual([]);
     expect(mountsOf(path)).toBe(0);
+  });
+
+  it("makeNamespace() turns off duplicate address detection for new links", async ({ skip }) => {
+    skip(!existsSync("/proc/sys/net/ipv6"), "skipped: needs IPv6");
+    await makeNamespace(path);
+    const script = "ip link add pod type veth && cat /proc/sys/net/ipv6/conf/pod/accept_dad";
+    const output = execFileSync("nsenter", [`--net=${path}`, "sh", "-c", script]);
+    await removeNamespace(path);
+    expect(String(output)).toBe("0\n");
   });
 
   it("makeSharedMount() ignores an existing mount of the folder that another mount hides", async () => {

@@ -12,9 +12,11 @@ export const NAMESPACE_FOLDER = "/run/netns";
 
 /**
  * Brings up the loopback interface, and allows every user to listen on any port, as containerd
- * does. This affects no other pod.
+ * does. Also turns off IPv6's duplicate address detection, as newer bridge plug-ins do. Version 0.9
+ * would wait two seconds for it. This affects no other pod.
  */
-const PREPARE = "ip link set lo up && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start";
+const PREPARE = `ip link set lo up && cd /proc/sys/net && echo 0 >ipv4/ip_unprivileged_port_start &&
+if [ -d ipv6/conf ]; then echo 0 >ipv6/conf/default/accept_dad; fi`;
 
 /** Must be called before the first namespace is created. */
 export async function prepareNamespaceFolder(folder: string): Promise<void> {
