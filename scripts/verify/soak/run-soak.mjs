@@ -26,8 +26,8 @@ const SAMPLES_PER_ROUND = 4;
 const WRITE_EVERY_MS = 500;
 /** Caches and heaps still fill during a shorter run. */
 const JUDGED_MINUTES_MIN = 60;
-/** An event lives for an hour, and up to five minutes longer for each new leader of the store. */
-const EVENT_MINUTES_MAX = 100;
+/** An event lives for an hour, and a little longer for each new leader of the store. */
+const EVENT_MINUTES_MAX = 80;
 
 /**
  * @param {string} site @param {{ minutes: number, calm: number, seed: number }} flags
@@ -72,6 +72,8 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
     }
     for (const component of [...findOtherExits(), ...findOwnExits()])
       report.fail(`${component} has exited by itself after minute ${minute.toFixed(1)}`);
+    if (minute < EVENT_MINUTES_MAX && readMinute() >= EVENT_MINUTES_MAX)
+      await checkExpiry(cluster, firstEvents, report);
     const work = { actions: loops.figures, ledger: ledger.figures };
     report.save({ minutes, seed, faults, ...work, ...renewals.figures, samples });
   }
@@ -79,13 +81,19 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
   for (const problem of loops.findProblems()) report.fail(problem);
   const dead = await countDeadPeerConnections(cluster, "a");
   if (dead > 0) report.fail(`the store of a keeps ${dead} dead connections of its peers`);
-  const lastEvents = new Set(await listEventVersions(cluster));
-  const kept = firstEvents.filter((version) => lastEvents.has(version));
-  const keptText = `${kept.length} of the first ${firstEvents.length} events have not expired`;
-  if (kept.length > 0 && minutes >= EVENT_MINUTES_MAX) report.fail(keptText);
-  else console.log(keptText);
   console.table(loops.figures);
   judgeLevels(samples, minutes, report);
+}
+
+/**
+ * @param {Cluster} cluster @param {readonly unknown[]} versions
+ * @param {import("./inside.mjs").Report} report
+ */
+async function checkExpiry(cluster, versions, report) {
+  const kept = (await listEventVersions(cluster)).filter((version) => versions.includes(version));
+  const text = `${kept.length} of the first ${versions.length} events have not expired`;
+  if (kept.length > 0) report.fail(text);
+  else console.log(text);
 }
 
 /** @param {Cluster} cluster */

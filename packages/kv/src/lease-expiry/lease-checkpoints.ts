@@ -18,7 +18,7 @@ interface LeaseCheckpointsOptions {
   readonly lessor: Lessor;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Leases with a longer TTL get checkpoints at this interval. */
+  /** Leases with a longer TTL get checkpoints at this interval, and more often in a young term. */
   readonly intervalMs: number;
   /** Rejects if the entry was not applied in `term`. */
   readonly propose: (checkpoints: readonly LeaseCheckpoint[], term: number) => Promise<void>;
@@ -26,11 +26,14 @@ interface LeaseCheckpointsOptions {
 
 /** Maximum number of leases per log entry, as in etcd. */
 const ENTRY_LEASES_MAX = 1_000;
+/** The pause between checkpoints, as a share of the interval or of the term's age. */
+const YOUNG_TERM_SHARE = 0.1;
 
 /** The checkpoints of one term, in which this member leads. */
 export class LeaseCheckpoints {
   readonly #options: LeaseCheckpointsOptions;
   readonly #term: number;
+  readonly #startedMs: number;
   readonly #marked = new Set<bigint>();
   /** Settles after the last entry that was queued. Never rejects. */
   #last: Promise<void> = Promise.resolve();
@@ -42,6 +45,7 @@ export class LeaseCheckpoints {
   constructor(options: LeaseCheckpointsOptions, term: number) {
     this.#options = options;
     this.#term = term;
+    this.#startedMs = options.clock.monotonicMs();
     void this.#writeAll();
   }
 
@@ -73,7 +77,10 @@ export class LeaseCheckpoints {
     } catch (error) {
       logger.info("failed to write lease checkpoints", { error: errorText(error) });
     }
-    if (!this.#isClosed) this.#timer = clock.schedule(intervalMs, () => void this.#writeAll());
+    // With a fixed interval, leases would never expire while each term is shorter than it.
+    const ageMs = clock.monotonicMs() - this.#startedMs;
+    const delayMs = Math.min(intervalMs, Math.max(intervalMs, ageMs) * YOUNG_TERM_SHARE);
+    if (!this.#isClosed) this.#timer = clock.schedule(delayMs, () => void this.#writeAll());
   }
 
   async #writeNow(ids: readonly bigint[]): Promise<void> {
