@@ -20,6 +20,7 @@ export interface ParsedJson {
   /** The parsed value. If a key occurs twice, the last value wins. */
   readonly value: unknown;
   readonly occurrences: Occurrences;
+  /** The first access builds this map, which can take longer than the parsing. */
   readonly wholeFloats: WholeFloats;
 }
 
@@ -40,7 +41,7 @@ const PLAIN_TEXT = /[ !#-[\]-\uFFFF]*/y;
 export class JsonParser {
   readonly #text: string;
   readonly #occurrences = new Map<object, (readonly [string, unknown])[]>();
-  readonly #wholeFloats = new Map<string, string>();
+  readonly #wholeFloats: (readonly [path: string, text: string])[] = [];
   /** The path of the current value. Undefined for the root. */
   #path: string | undefined;
   #at = 0;
@@ -54,7 +55,15 @@ export class JsonParser {
     const value = this.#value();
     this.#skipSpace();
     if (this.#at < this.#text.length) throw this.#unexpectedError("after top-level value");
-    return { value, occurrences: this.#occurrences, wholeFloats: this.#wholeFloats };
+    const entries = this.#wholeFloats;
+    let byPath: WholeFloats | undefined;
+    return {
+      value,
+      occurrences: this.#occurrences,
+      get wholeFloats(): WholeFloats {
+        return (byPath ??= new Map(entries));
+      },
+    };
   }
 
   #value(): unknown {
@@ -178,9 +187,9 @@ export class JsonParser {
         `json: cannot unmarshal number ${text} into Go value of type float64`,
       );
     if (/[.eE]/.test(text) && Number.isInteger(value))
-      this.#wholeFloats.set(this.#path ?? "", text);
+      this.#wholeFloats.push([this.#path ?? "", text]);
     // Recording whole floats is slow, and no valid object has more values than this limit.
-    if (this.#wholeFloats.size > MAX_OBJECT_VALUES)
+    if (this.#wholeFloats.length > MAX_OBJECT_VALUES)
       throw new JsonSyntaxError(`json: exceeds the limit of ${MAX_OBJECT_VALUES} values`);
     return value;
   }

@@ -8,6 +8,7 @@ import {
   isEmptySet,
   pathsOf,
   union,
+  unionOfAll,
 } from "./field-set.js";
 import { canonicalStep, keyStep, pathText, sortSteps, valueStep } from "./path-element.js";
 
@@ -41,6 +42,16 @@ describe("sets of fields", () => {
         expect(listOf(intersection(a, b))).toEqual(inA.filter((path) => inB.includes(path)));
         expect(isEmptySet(difference(a, a))).toBe(true);
         for (const path of left) expect(hasPath(a, path)).toBe(true);
+      }),
+      { seed: 1, numRuns: 300 },
+    );
+  });
+
+  it("unionOfAll() gives the same text as one union() after another", () => {
+    fc.assert(
+      fc.property(fc.array(paths), (lists) => {
+        const all = unionOfAll(lists.map(setOf));
+        expect(JSON.stringify(all)).toBe(JSON.stringify(setOf(lists.flat())));
       }),
       { seed: 1, numRuns: 300 },
     );

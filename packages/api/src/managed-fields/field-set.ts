@@ -60,22 +60,33 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return merged ? sortFieldSet(merged) : a;
 }
 
-/**
- * The union of many sets. The list is split in halves, because each `union()` copies its larger
- * set.
- */
+/** The union of many sets. Each level is sorted once; `union()` would copy and sort it for each set. */
 export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 1) return sets[0] ?? LEAF;
-  const half = sets.length >> 1;
-  return union(unionOfAll(sets.slice(0, half)), unionOfAll(sets.slice(half)));
+  const groups = new Map<string, FieldSet[]>();
+  for (const [step, below] of sets.flatMap((set) => Object.entries(set))) {
+    const group = groups.get(step) ?? [];
+    groups.set(step, group);
+    group.push(below);
+  }
+  if (groups.size === 0) return LEAF;
+  const merged: MutableFieldSet = {};
+  for (const [step, group] of groups) {
+    const below = unionOfAll(group);
+    merged[step] = group.some(includesFieldItself) ? withFieldItself(below) : below;
+  }
+  return sortFieldSet(merged);
 }
 
 function unionBelow(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   const isMember = includesFieldItself(a) || includesFieldItself(b);
   const merged = union(a, b);
-  if (!isMember || includesFieldItself(merged)) return merged;
-  return { [ITSELF]: LEAF, ...merged };
+  return isMember ? withFieldItself(merged) : merged;
+}
+
+function withFieldItself(set: FieldSet): FieldSet {
+  return includesFieldItself(set) ? set : { [ITSELF]: LEAF, ...set };
 }
 
 /**

@@ -15,10 +15,13 @@ export class ValueResult {
   matches = 0;
   #texts: Set<string> | undefined;
 
+  /** A result keeps one more error than a response lists, so that it can mention further errors. */
+  get isFull(): boolean {
+    return this.errors.length > MAX_LISTED_ERRORS;
+  }
+
   add(error: ValueError): void {
-    // Keeps one more error than a response can list, so that the response can mention further
-    // errors.
-    if (this.errors.length > MAX_LISTED_ERRORS || this.#texts?.has(error.text)) return;
+    if (this.isFull || this.#texts?.has(error.text)) return;
     (this.#texts ??= new Set()).add(error.text);
     this.errors.push(error);
   }

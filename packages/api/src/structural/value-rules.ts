@@ -240,6 +240,7 @@ function checkList(
     for (const [i, item] of value.entries()) {
       const inner = { path: `${path}[${i}]`, before: itemBefore(item) };
       result.merge(checkValue(item, rules.items, inner));
+      if (result.isFull) break;
     }
   }
   if (minItems !== undefined && value.length < minItems)

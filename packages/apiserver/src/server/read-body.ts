@@ -78,7 +78,7 @@ export function* parseBody(
       return { tree: decodeProtobufBody(schema, body).value, errors: [], isTyped: true };
     case "":
     case "application/json":
-      return jsonSource(body, expected);
+      return yield* jsonSource(body, expected);
     case "application/yaml":
     case "application/x-yaml":
       return yield* yamlSource(body, expected);
@@ -94,9 +94,11 @@ export function unsupportedMediaType(accepted: readonly string[]): ApiError {
   );
 }
 
-function jsonSource(body: Buffer, { kind }: ExpectedKind): ObjectSource {
+function* jsonSource(body: Buffer, { kind }: ExpectedKind): Steps<ObjectSource> {
   try {
-    const { value, ...notes } = parseJson(body.toString("utf8"));
+    const parsed = parseJson(body.toString("utf8"));
+    yield; // Reading `wholeFloats` can be a long step of its own.
+    const { value, ...notes } = parsed;
     return { tree: value, ...notes, errors: [] };
   } catch (error) {
     if (!(error instanceof JsonSyntaxError)) throw error;

@@ -17,6 +17,8 @@ const LIMIT_CHARACTERS = 1024 * 1024;
  * memory of its key.
  */
 const LIMIT_COMPRESSED_CHARACTERS = 1024 * 1024;
+/** A write does not share the parts of a larger set, because the search would delay other requests. */
+const SHARED_CHARACTERS_MAX = 64 * 1024;
 /** Minimum length for compression. Shorter texts would not become smaller. */
 const DEFLATED_FROM_CHARACTERS = 128;
 /** zlib allocates and clears 270 KiB per call by default. Most sets are shorter than this window. */
@@ -81,7 +83,9 @@ export class StoredManagedFields {
         : this.#deflated.get(text, () => keyOf(deflateRawSync(text, DEFLATE_OPTIONS)));
     this.#keys.set(set, key);
     // The server reads its own write at once, and need not parse the set again.
-    this.#sets.get(key, () => this.#remember(set, key));
+    this.#sets.get(key, () =>
+      text.length > SHARED_CHARACTERS_MAX ? set : this.#remember(set, key),
+    );
     return key;
   }
 
