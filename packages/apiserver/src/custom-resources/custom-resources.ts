@@ -9,7 +9,7 @@
  *     resource: its objects stay, and the built-in kind serves them.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isApiError, keyOf, type Stored } from "@sagong/api";
+import { isApiError, keyOf, NO_PAUSE, type Pause, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import {
@@ -44,6 +44,8 @@ export interface CustomResourcesDependencies extends ConversionWebhookDependenci
   readonly client: ObjectClient;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Lets requests run between the steps for a large schema. Default: no pauses. */
+  readonly pause?: Pause;
 }
 
 /** Interval of checks while finalizers hold objects. */
@@ -111,8 +113,11 @@ export class CustomResources {
   }
 
   async #reconcile(name: string): Promise<void> {
+    const { pause = NO_PAUSE } = this.#dependencies;
+    await pause();
     const given = this.#definitions.get(name);
     if (given) await prepareSchemaChecks(given, nextTurn);
+    await pause();
     // A definition that was deleted in the meantime must not be served again.
     const definition = this.#definitions.get(name);
     if (!definition) return;
@@ -128,6 +133,7 @@ export class CustomResources {
     };
     if (equalTrees(now.status, definition.status)) return;
     if (isServed(now) && !this.#tryServe(now)) return;
+    await pause();
     await this.#writeStatus(now);
   }
 
