@@ -10,6 +10,7 @@
  * Sets are immutable and share their parts. An operation that changes nothing returns the set that
  * it was given.
  */
+import { addToGroup } from "@sagong/base";
 import { sortSteps } from "./path-element.js";
 
 export interface FieldSet {
@@ -64,11 +65,8 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 1) return sets[0] ?? LEAF;
   const groups = new Map<string, FieldSet[]>();
-  for (const [step, below] of sets.flatMap((set) => Object.entries(set))) {
-    const group = groups.get(step) ?? [];
-    groups.set(step, group);
-    group.push(below);
-  }
+  for (const set of sets)
+    for (const [step, below] of Object.entries(set)) addToGroup(groups, step, below);
   if (groups.size === 0) return LEAF;
   const merged: MutableFieldSet = {};
   for (const [step, group] of groups) {
