@@ -45,7 +45,8 @@ export async function handlePatch(call: WriteCall): Promise<void> {
   const context = parseWriteOptions(call, "PatchOptions");
   const body = await readWriteBody(call);
   if (await call.server.workers?.tryHandle(call, body)) return;
-  const patch = parsePatch(body.toString("utf8"), type);
+  const steps = parsePatch(body.toString("utf8"), type);
+  const patch = await runWithPauses(steps, call.server.registry.pause);
   call.audit?.recordRequestBody(patch.patch);
   await write(call, context, { verb: "patch", patch });
 }
@@ -129,10 +130,11 @@ function* parseConfiguration(text: string): Steps<ObjectSource> {
   }
 }
 
-function parsePatch(text: string, type: PatchType): ObjectPatch {
+function* parsePatch(text: string, type: PatchType): Steps<ObjectPatch> {
   try {
     const parsed = parseJson(text);
     const duplicates = duplicateFields(parsed);
+    yield; // Reading `wholeFloats` can be a long step of its own.
     return {
       type,
       patch: parsed.value,
