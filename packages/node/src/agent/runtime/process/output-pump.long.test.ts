@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
@@ -50,6 +50,16 @@ it("keeps the output of a container that exits just before the agent stops", asy
   const pump = new OutputPump(options);
   runContainer();
   await pump.detach();
+  expect(await readLines()).toEqual(["end"]);
+});
+
+it("reports that the agent's file cannot be written, and keeps the output", async () => {
+  symlinkSync("missing/agent", join(options.folder, "agent"));
+  const onError = vi.fn<() => void>();
+  const pump = new OutputPump({ ...options, onError });
+  runContainer();
+  await pump.finish();
+  expect(onError.mock.calls).toMatchObject([[{ code: "ENOENT" }]]);
   expect(await readLines()).toEqual(["end"]);
 });
 

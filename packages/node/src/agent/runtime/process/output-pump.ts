@@ -92,9 +92,9 @@ export class OutputPump {
     try {
       writeFileSync(this.#agentFile, `${process.pid}\n`);
     } catch (error) {
-      // On a full disk, the wrapper does not learn about this process. The wrapper then saves what
+      // Without the file, the wrapper does not learn about this process. The wrapper then saves what
       // it finds in the pipes, and `recoverOutput` adds that to the log.
-      if (!hasCode(error, "ENOSPC")) throw error;
+      if (!hasCode(error, "ENOSPC")) options.onError(error);
     }
   }
 
