@@ -72,8 +72,7 @@ export async function runSoak(site, { minutes, calm, seed }, report) {
     }
     for (const component of [...findOtherExits(), ...findOwnExits()])
       report.fail(`${component} has exited by itself after minute ${minute.toFixed(1)}`);
-    if (minute < EVENT_MINUTES_MAX && readMinute() >= EVENT_MINUTES_MAX)
-      await checkExpiry(cluster, firstEvents, report);
+    if (readMinute() >= EVENT_MINUTES_MAX) await checkExpiry(cluster, firstEvents, report);
     const work = { actions: loops.figures, ledger: ledger.figures };
     report.save({ minutes, seed, faults, ...work, ...renewals.figures, samples });
   }
