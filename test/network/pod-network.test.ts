@@ -228,6 +228,30 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     });
   });
 
+  it("answer the first request at an address that a deleted pod had", async () => {
+    const visit = async (name: string): Promise<readonly string[]> => {
+      // The plug-in host-local then takes the lowest free address.
+      await b.runOrThrow(`rm ${dir}/b/runtime/network/addresses/sagong/last_reserved_ip.*`);
+      await run(name, "b");
+      const [v4, v6] = await addressesOf(name);
+      await readClientAddress("localhost:8080", fromPod(name));
+      for (const host of [v4, `[${v6}]`]) {
+        // A retry would hide a stale entry of the neighbour table, which lasts for 8 s or more.
+        const curl = ["curl", "-gsS", "-m5", `http://${host}:8080`];
+        for (const { stderr } of await Promise.all([b.run(curl), fromPod("web-b")(curl)]))
+          expect.soft(stderr, host).toBe("");
+      }
+      await kubectlOrThrow("delete", "pod", name);
+      await retryUntil("the address is free", WAIT_MS, async () => {
+        const taken = readdirSync(`${dir}/b/runtime/network/addresses/sagong`);
+        expect(taken.filter((address) => address === v4 || address === v6)).toEqual([]);
+      });
+      return [v4, v6];
+    };
+    await addressesOf("web-b");
+    expect(await visit("first-b")).toEqual(await visit("second-b"));
+  });
+
   // Kubernetes: HostPort validates that there is no conflict between pods with same hostPort but different hostIP and protocol [LinuxOnly]
   it("can share a host port on different addresses and protocols", async () => {
     const pods = [

@@ -16,6 +16,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
 import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import { RuntimeError } from "../runtime.js";
+import { announceAddresses } from "./announce-addresses.js";
 import {
   canCheck,
   type NetworkList,
@@ -279,6 +280,7 @@ export class CniNetwork implements PodNetwork {
     for (const plugin of pluginsFor(pod, list)) {
       const call = { command: "ADD", namespace, pod } as const;
       result = await this.#callPlugin({ ...attachment, result }, plugin, call);
+      if (plugin.type === "bridge" && result) await announceAddresses(namespace, result);
     }
     return result;
   }

@@ -6,6 +6,7 @@ import type { PluginConfig } from "./cni-config.js";
 
 export interface CniResult {
   readonly ips?: readonly { readonly address: string }[];
+  readonly interfaces?: readonly { readonly name: string; readonly mac?: string }[];
   readonly [other: string]: unknown;
 }
 
@@ -21,7 +22,7 @@ export interface PluginCall {
 }
 
 /** Name of a pod's interface, as in other Kubernetes runtimes. */
-const INTERFACE = "eth0";
+export const INTERFACE = "eth0";
 /**
  * Timeout of a call. A plug-in may have to contact its own daemon. The kubelet allows two minutes
  * for a whole pod.
