@@ -4,14 +4,17 @@ import { expect, it } from "vitest";
 import type { ContainerLog } from "../why/questions.js";
 import { readReply } from "./inquiry.js";
 
-/** Reads the log of a container whose runs have printed these texts. */
+/** Reads the log of a container whose runs have printed these texts. `next` starts after one request. */
 function readContainerLog(
   runs: ContainerLog["runs"],
   printed: readonly string[] | ApiError,
+  next: readonly string[] = [],
 ): Promise<unknown> {
+  let requests = 0;
   const stream = async (path: string): Promise<Iterable<Buffer>> => {
     if (printed instanceof ApiError) throw printed;
-    const text = printed.at(path.includes("previous=true") ? -2 : -1);
+    const texts = requests++ === 0 ? printed : [...printed, ...next];
+    const text = texts.at(path.includes("previous=true") ? -2 : -1);
     if (text === undefined) throw badRequest("previous terminated container not found");
     return [Buffer.from(text)];
   };
@@ -31,6 +34,15 @@ it.each([
   "readReply() picks the right log from the runs %j if they printed %j",
   async (runs, printed, lines) => {
     expect(await readContainerLog(runs, printed)).toEqual({ kind: "lines", lines });
+  },
+);
+
+it.each(["", "new run"])(
+  "readReply() finds the crash if a run that prints %j starts between two requests",
+  async (next) => {
+    const crash = { kind: "lines", lines: ["crash"] };
+    expect(await readContainerLog(["previous", "current"], ["crash"], [next])).toEqual(crash);
+    expect(await readContainerLog(["current", "previous"], ["crash"], [next])).toEqual(crash);
   },
 );
 

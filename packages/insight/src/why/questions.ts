@@ -109,7 +109,7 @@ export interface ContainerLog {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;
-  /** The runs whose logs are tried in order. The first non-empty log is used. */
+  /** The runs in order of preference. The first non-empty log is used. */
   readonly runs: readonly LogRun[];
 }
 
