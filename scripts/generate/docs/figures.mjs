@@ -36,7 +36,7 @@ export function passedShare({ counts: { passed, missing }, failures }) {
 export function deployTable(steps) {
   const cells = steps.map(({ name, hasPassed, text }) => [
     codeSpan(name),
-    hasPassed ? text.replaceAll(/\s+/g, " ") : `**failed:** ${codeSpan(text)}`,
+    hasPassed ? text.replaceAll(/\s+/g, " ") : `**failed:** ${codeSpan(text.replace(/\n.*/s, ""))}`,
   ]);
   return table(["step", "result"], cells);
 }

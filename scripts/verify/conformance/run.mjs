@@ -119,7 +119,8 @@ async function runBatch({ prefix, kubeconfig }, run) {
     `--report-dir=${run.folder}`,
     "--provider=skeleton",
     "--disable-log-dump",
-    "--dump-logs-on-failure=false",
+    // A failed test logs its events and pods, but nothing about the nodes.
+    "--max-nodes-to-gather-from=0",
   ];
   const child = spawn(program, words, {
     stdio: ["ignore", "pipe", "pipe"],
