@@ -1,7 +1,8 @@
 /** Runs the guide's commands for a deployment without servers, as an ordinary user. */
 import { readFileSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
-import { TestComputer } from "../compose/test-computer.js";
+import { LIMIT_MS, TestComputer } from "../compose/test-computer.js";
+import { hasDebianPrograms, writePostgresFiles } from "../support/debian-images.js";
 import { hasMachines } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
@@ -14,24 +15,100 @@ services:
   web: { build: ., expose: [3000], init: true, command: httpd -f -p 3000 -h /www }
 `;
 
-it.skipIf(!canRun)("the guide's cluster takes a second release and a rollback", async () => {
+/** Writes to each database that answers, and prints the confirmed rows. */
+const VISITOR = `n=0
+while sleep 0.1; do
+  n=$((n + 1))
+  psql -qh $1 -c "create table if not exists orders (id text); insert into orders values ('$1-$n')" 2>/dev/null &&
+    echo "confirmed $1-$n"
+done`;
+
+const shopWith = (database: string, command = "serve"): string => `name: shop
+volumes: { data: }
+services:
+  ${database}:
+    { build: ../image, command: ${command}, expose: [5432], volumes: ["data:/var/lib/postgresql/data"] }
+  visitors: { build: ../image, command: sh /visitors }
+`;
+
+async function openComputer(): Promise<TestComputer> {
+  const computer = await TestComputer.open({ isRoot: false });
+  onTestFinished(() => computer.close());
+  return computer;
+}
+
+/** Returns a script that runs the commands beside the guide's cluster. */
+function withCluster(computer: TestComputer, commands: string): string {
   const guide = readFileSync(`${repositoryRoot()}/docs/operate/deploy.md`, "utf8");
   const [, start] =
     /## Try it without servers\n[^]*?```text\n([^]*?)\nsagong deploy/.exec(guide) ?? [];
-  const computer = await TestComputer.open({ isRoot: false });
-  onTestFinished(() => computer.close());
-  const folder = await computer.write("image", new Map([["compose.yaml", COMPOSE]]));
-  const script = `set -e
+  return `set -e
 sagong() { "${process.execPath}" "${computer.sagong}" "$@"; }
 trap 'sagong stop' EXIT
 ${start}
-sagong deploy --yes
+${commands}`;
+}
+
+it.skipIf(!canRun)("the guide's cluster takes a second release and a rollback", async () => {
+  const computer = await openComputer();
+  const folder = await computer.write("image", new Map([["compose.yaml", COMPOSE]]));
+  const script = `sagong deploy --yes
 echo changed >root/www/index.html
 sagong deploy --yes
 sagong rollback --yes`;
 
-  const { code, stdout, stderr } = await computer.run(script, folder);
+  const { code, stdout, stderr } = await computer.run(withCluster(computer, script), folder);
 
   expect(stdout + stderr).toMatch(/Release 2 is live[^]*Release 3 is live/);
   expect(code).toBe(0);
 });
+
+it.skipIf(!canRun || !hasDebianPrograms())(
+  "PostgreSQL keeps each confirmed row in a rename, its rollback and a failed rename",
+  { timeout: 2 * LIMIT_MS },
+  async ({ annotate }) => {
+    const computer = await openComputer();
+    const image = {
+      Dockerfile: `FROM scratch
+COPY root /
+COPY --chown=999:999 data /tmp
+COPY --chown=999:999 data /var/lib/postgresql/data
+ENV PATH=${writePostgresFiles(computer.imageRoot)}:/bin PGDATA=/var/lib/postgresql/data/pg PGCONNECT_TIMEOUT=2
+USER postgres
+STOPSIGNAL SIGINT`,
+      "root/visitor": VISITOR,
+      "root/visitors": "sh /visitor db & sh /visitor postgres",
+    };
+    await computer.write("image", new Map(Object.entries(image)));
+    const versions = {
+      "compose.yaml": shopWith("db"),
+      renamed: shopWith("postgres"),
+      broken: shopWith("postgres", "postgres --wrong"),
+    };
+    const folder = await computer.write("shop", new Map(Object.entries(versions)));
+    const script = `confirmed() { sagong logs -n shop deployment/visitors; }
+count() { confirmed | grep "confirmed $1" | wc -l; }
+await_rows() { goal=$(($(count $1) + 10)); until [ $(count $1) -ge $goal ]; do sleep 1; done; }
+sagong deploy --yes
+await_rows db
+cp renamed compose.yaml
+sagong deploy --yes
+await_rows postgres
+sagong rollback --yes
+await_rows db
+cp broken compose.yaml
+sagong deploy --yes || await_rows db
+confirmed
+sagong exec -n shop db-0 -- psql -h 127.0.0.1 -Atc "select 'stored ' || id from orders"`;
+
+    const { code, stdout, stderr } = await computer.run(withCluster(computer, script), folder);
+
+    expect(stderr).toMatch(/Release 4 failed[^]*Release 3 is live\./);
+    expect(code).toBe(0);
+    const confirmed = stdout.match(/(?<=^confirmed ).*/gm) ?? [];
+    const stored = new Set(stdout.match(/(?<=^stored ).*/gm));
+    await annotate(`${confirmed.length} rows were confirmed, and ${stored.size} are stored`);
+    expect(confirmed.length).toBeGreaterThanOrEqual(40);
+    expect(confirmed.filter((row) => !stored.has(row))).toEqual([]);
+  },
+);

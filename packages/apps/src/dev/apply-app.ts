@@ -20,9 +20,17 @@ import {
 } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import { applyPlan, type PlanWriter } from "../project/apply-plan.js";
+import { handOverVolumes } from "../project/handover/hand-over-volumes.js";
 import { deletionOf, planProject, type PlanStep } from "../project/plan-project.js";
 import { templateOf, withTemplateAnnotations } from "../project/pod-template.js";
-import { type App, appOf, OWN_LABEL, SERVICE, WORKLOADS } from "../project/project-apps.js";
+import {
+  type App,
+  appOf,
+  OWN_LABEL,
+  SERVICE,
+  TIMEOUT_MS,
+  WORKLOADS,
+} from "../project/project-apps.js";
 
 export const DEV_WRITER: PlanWriter = {
   fieldManager: "sagong-dev",
@@ -60,6 +68,7 @@ export interface DeployOptions {
   readonly runsAgain: (service: string) => boolean;
   /** Whether the cluster may hold objects of this project that the manifests do not contain. */
   readonly hasLeftovers: boolean;
+  readonly say: (sentence: string) => void;
 }
 
 interface AppStep extends PlanStep {
@@ -80,6 +89,7 @@ export async function deploy(
   await applyStage(given, foundations, options);
   const session = first.length > 0 ? { ...given, resources: await discover(given.calls) } : given;
   const targets = rest.map((manifest) => manifestTarget(manifest, session));
+  await endOldWriters(session, targets, options);
   const ports = targets.filter((one) => publishesPorts(one, options));
   const others = targets.filter((one) => !ports.includes(one) && !serviceOf(one, options));
   const early = await applyStage(session, others, options);
@@ -91,6 +101,21 @@ export async function deploy(
   const late = await applyStage(session, [...services, ...ports], options);
   if (options.hasLeftovers) await pruneProjectObjects(session, options.project, targets);
   return [...early.apps, ...late.apps];
+}
+
+/** `DEV_WRITER` itself waits for the pods of an object that it replaces. */
+function endOldWriters(
+  session: Session,
+  targets: readonly ManifestTarget[],
+  { project, say }: DeployOptions,
+): Promise<void> {
+  const wanted = targets.map(({ object }) => object);
+  const next = wanted.map((object): PlanStep => ({ action: "update", object }));
+  const owner = { label: OWN_LABEL, value: project };
+  return handOverVolumes(
+    { wanted, next, later: [], owner, awaitsRuns: false },
+    { session, writer: DEV_WRITER, say, timeoutMs: TIMEOUT_MS },
+  );
 }
 
 async function applyStage(

@@ -302,6 +302,7 @@ export class ProjectHost {
       services,
       runsAgain: (service) => toRerun?.includes(service) ?? true,
       hasLeftovers,
+      say: this.#options.progress.say,
     });
     this.#deployed = [...ids];
     return apps;

@@ -65,6 +65,17 @@ export function claimRetentionOf(
   return (object as StatefulSet).spec?.persistentVolumeClaimRetentionPolicy ?? {}; // Other kinds lack the field.
 }
 
+/** The claims that a StatefulSet creates for its pods. */
+export function templateClaimNames(object: KubeObject): readonly string[] {
+  const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
+  return volumeClaimTemplates.flatMap(({ metadata }) =>
+    Array.from(
+      { length: replicas },
+      (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`,
+    ),
+  );
+}
+
 /** Undefined if the object creates no pods. */
 export function podTemplateOf(object: KubeObject): PodTemplateSpec | undefined {
   // The kind determines the type.

@@ -30,6 +30,8 @@ export interface ReleaseCluster {
   readonly client: ObjectClient;
   /** `namespace/image` of each pod that has started, in order. */
   readonly started: readonly string[];
+  /** Reports each change of a pod, in the order of the store. */
+  onPod(listener: (pod: Pod | undefined, before: Pod | undefined) => void): void;
   session(namespace: string, options?: SessionOptions): Session;
   close(): Promise<void>;
 }
@@ -113,6 +115,7 @@ export async function openReleaseCluster({
   return {
     client,
     started,
+    onPod: (listener) => pods.onChange(listener),
     session: (
       namespace,
       { print = () => {}, onWrite, signal = never, clock: own = withShortPolls(clock) } = {},

@@ -25,7 +25,7 @@ export { followObject, followObjects } from "./follow-object.js";
 export { openPodPorts, type PodPorts } from "./forward-to-pod.js";
 export { jobOfCronJob } from "./job-of-cron-job.js";
 export { splitJsonStream } from "./json-stream.js";
-export { LAST_APPLIED } from "./last-applied.js";
+export { LAST_APPLIED, lastApplied } from "./last-applied.js";
 export { findLogSources, type LogSelection, type LogSource } from "./log-sources.js";
 export { type ManifestTarget, manifestTarget } from "./manifest-target.js";
 export { ObjectError, UnknownTypeError, withContext } from "./object-error.js";

@@ -1,7 +1,6 @@
 /** Describes how the content of a release differs from the current one. Shows no secret value. Pure. */
 import type { KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
-import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import { formatCount } from "@sagong/base";
@@ -12,6 +11,7 @@ import {
   imageNames,
   objectId,
   podTemplateOf,
+  templateClaimNames,
 } from "../../project/object-kinds.js";
 import { composeFieldChange } from "./compose-changes.js";
 import { isCompose, type ReleaseContent } from "./release.js";
@@ -172,14 +172,4 @@ function claimNames({ objects }: ReleaseContent): ReadonlySet<string> {
     return [...templateClaimNames(object), ...named];
   });
   return new Set(names);
-}
-
-function templateClaimNames(object: KubeObject): readonly string[] {
-  const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
-  return volumeClaimTemplates.flatMap(({ metadata }) =>
-    Array.from(
-      { length: replicas },
-      (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`,
-    ),
-  );
 }

@@ -13,20 +13,13 @@ import {
 import { NOTIFY_SECRET, RELEASED_BY, WAIT_FOR } from "@sagong/api/extensions";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { VirtualClock } from "@sagong/base";
-import { errorLine } from "@sagong/client/session";
 import { explainFailedReleases, readReleases } from "@sagong/insight/status";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { ensureNamespace } from "../../project/ensure-namespace.js";
-import {
-  openReleaseCluster,
-  type ReleaseCluster,
-  type SessionOptions,
-} from "../../testing/release-cluster.js";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
+import { releaseObjects, type TestOffer, type TestWish } from "../../testing/release-objects.js";
 import { testObject, testWorkload } from "../../testing/released-app.js";
 import { DeployLease, LEASE_NAME } from "./deploy-lease.js";
-import { offerRelease, type ReleaseOffer } from "./offer-release.js";
-import { currentRelease, nextNumber, rollbackTarget } from "./release.js";
-import { configVersions, normalizeObjects } from "./release-content.js";
 import { listReleases } from "./release-store.js";
 
 let cluster: ReleaseCluster;
@@ -61,39 +54,7 @@ function shop({
 /** A project in a namespace of its own. */
 function newProject() {
   const namespace = `shop-${++count}`;
-  /** Releases the objects, or rolls back. Resolves with the outcome and the output. */
-  const run = async (
-    wish: readonly KubeObject[] | "rollback",
-    more: Partial<ReleaseOffer> & SessionOptions = {},
-  ) => {
-    let text = "";
-    const print = (part: string): void => void (text += part);
-    const session = cluster.session(namespace, { ...more, print });
-    const releases = await listReleases(session);
-    const [current, number] = [currentRelease(releases), nextNumber(releases)];
-    const target = wish === "rollback" ? rollbackTarget(releases, undefined) : undefined;
-    const objects = wish === "rollback" ? [] : normalizeObjects(wish, namespace);
-    const versions = configVersions(objects, number, current?.content);
-    const release = {
-      ...({ number, project: "shop", state: "pending", author: "a@example.com" } as const),
-      startedAt: new Date(session.clock.wallMs()).toISOString(),
-      previous: target ? target.previous : current?.number,
-      restores: target?.number,
-      content: target?.content ?? { objects, images: {}, versions, services: {} },
-    };
-    const offer = {
-      release,
-      releases,
-      servers: [],
-      remarks: [],
-      yes: true,
-      timeoutMs: 60_000,
-      interrupt: NEVER,
-    };
-    const say = (line: string): void => print(`${line}\n`);
-    const outcome = await offerRelease(session, { ...offer, say, ...more }).catch(errorLine);
-    return { outcome, text };
-  };
+  const run = (wish: TestWish, more?: TestOffer) => releaseObjects(cluster, namespace, wish, more);
   const pods = async () => (await cluster.client.list(PODS, { namespace })).items;
   return {
     namespace,

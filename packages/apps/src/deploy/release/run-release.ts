@@ -3,7 +3,8 @@
  *
  * X1 The record exists before the first change, so the next command finds what a dead one began.
  * X2 The reason of a failure is stored before the release is taken back.
- * X3 Objects are deleted only after the outcome is stored.
+ * X3 Objects are deleted only after the outcome is stored. The old writer of a volume ends earlier:
+ *    before the stage that starts the new one.
  */
 import type { ReleaseFailure } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
@@ -14,11 +15,16 @@ import { secretValues } from "./describe-changes.js";
 import { waitForEarlierMigrations } from "./earlier-migrations.js";
 import { explainFailure } from "./explain-failure.js";
 import { modeOf, planObjects } from "./plan-objects.js";
-import { planStages, type Stage } from "./plan-stages.js";
+import { type PlannedObject, planStages, type Stage } from "./plan-stages.js";
 import type { Release } from "./release.js";
 import { createRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
-import { type ReleaseContext, runStage, withInterrupt } from "./run-stage.js";
+import { endOldWriters, type ReleaseContext, runStage, withInterrupt } from "./run-stage.js";
 import { cleanUp, closeUnfinished, takeBack } from "./take-back.js";
+
+interface StagedRelease {
+  readonly planned: readonly PlannedObject[];
+  readonly stages: readonly Stage[];
+}
 
 const INTERRUPTED: ReleaseFailure = { reason: "the command was interrupted", details: [] };
 
@@ -37,7 +43,7 @@ export async function runRelease(
   checkLease();
   const record = await createRelease(session, release);
   try {
-    if (!(await runOrTakeBack(record, stages, context))) return false;
+    if (!(await runOrTakeBack(record, { planned, stages }, context))) return false;
   } catch (error) {
     say(
       `Release ${release.number} is not finished. The next sagong deploy or sagong rollback cleans up.`,
@@ -55,12 +61,12 @@ export async function runRelease(
 
 async function runOrTakeBack(
   record: StoredRelease,
-  stages: readonly Stage[],
+  staged: StagedRelease,
   context: ReleaseContext,
 ): Promise<boolean> {
   const { session, say, interrupt, checkLease } = context;
   try {
-    await runStages(stages, context);
+    await runStages(staged, context);
   } catch (error) {
     checkLease();
     session.signal.throwIfAborted();
@@ -78,9 +84,14 @@ async function runOrTakeBack(
   return true;
 }
 
-async function runStages(stages: readonly Stage[], context: ReleaseContext): Promise<void> {
+async function runStages(
+  { planned, stages }: StagedRelease,
+  context: ReleaseContext,
+): Promise<void> {
   let { session } = withInterrupt(context);
-  for (const stage of stages) {
+  for (const [at, stage] of stages.entries()) {
+    const later = stages.slice(at + 1).flatMap(({ applied }) => applied);
+    await endOldWriters(planned, { next: stage.applied, later }, { ...context, session });
     await runStage(stage, { ...context, session });
     if (stage.applied.some(({ object }) => isFoundation(object)))
       session = { ...session, resources: await discover(session.calls) };

@@ -1,5 +1,6 @@
 /** Applies one stage of a release, and watches its workloads until they are ready or one fails. */
 import { ifFound, isApiError, type KubeObject, PODS } from "@sagong/api";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
@@ -18,6 +19,8 @@ import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
 import { RESTARTED_AT } from "../../dev/development-object.js";
 import { applyPlan } from "../../project/apply-plan.js";
+import { handOverVolumes } from "../../project/handover/hand-over-volumes.js";
+import type { Handover } from "../../project/handover/plan-handover.js";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.js";
 import { needsWrite, targetOf } from "../../project/plan-project.js";
 import { RELEASE_WRITER } from "./cluster-objects.js";
@@ -60,6 +63,18 @@ export async function runStage(stage: Stage, context: StageContext): Promise<voi
     if (isMigration(one.object)) context.say(`Running ${one.title}`);
   });
   await withActivity(session.io, "Waiting", (update) => awaitWorkloads(watches, session, update));
+}
+
+/** Ends the old writers of the volumes that the `next` steps mount. `planned` is the whole release. */
+export function endOldWriters(
+  planned: readonly PlannedObject[],
+  steps: Pick<Handover, "next" | "later">,
+  context: StageContext,
+): Promise<void> {
+  const wanted = planned.map(({ object }) => object);
+  const owner = { label: RELEASED_BY, value: context.session.namespace };
+  const handover = { ...steps, wanted, owner, awaitsRuns: true };
+  return handOverVolumes(handover, { ...context, writer: RELEASE_WRITER });
 }
 
 async function awaitWorkloads(

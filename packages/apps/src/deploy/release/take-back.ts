@@ -2,7 +2,14 @@
 import type { ReleaseFailure } from "@sagong/api/extensions";
 import { discover } from "@sagong/client/objects";
 import { applyPlan } from "../../project/apply-plan.js";
-import { isFoundation, isMigration, isWorkload, objectName } from "../../project/object-kinds.js";
+import { writtenPlaces } from "../../project/handover/written-places.js";
+import {
+  isFoundation,
+  isMigration,
+  isWorkload,
+  objectId,
+  objectName,
+} from "../../project/object-kinds.js";
 import { deletionOf } from "../../project/plan-project.js";
 import { RELEASE_WRITER } from "./cluster-objects.js";
 import { stopIdleMigrations } from "./earlier-migrations.js";
@@ -12,7 +19,13 @@ import { planObjects } from "./plan-objects.js";
 import { type PlannedObject, planStages } from "./plan-stages.js";
 import { currentRelease, isUnfinished, keptReleases } from "./release.js";
 import { deleteRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
-import { type ReleaseContext, runStage, type StageContext, withInterrupt } from "./run-stage.js";
+import {
+  endOldWriters,
+  type ReleaseContext,
+  runStage,
+  type StageContext,
+  withInterrupt,
+} from "./run-stage.js";
 
 const DIED: ReleaseFailure = {
   reason: "the command ended before the release was done",
@@ -21,7 +34,10 @@ const DIED: ReleaseFailure = {
 /** Maximum wait for old pods after Ctrl-C. */
 const AFTER_INTERRUPT_MS = 20_000;
 
-/** Restores the current release. All objects change at once, so that none can hold up the others. */
+/**
+ * Restores the current release. All objects change at once, so that none can hold up the others.
+ * Only the writers of volumes wait, until the writers of the abandoned release have ended.
+ */
 export async function takeBack(
   releases: readonly StoredRelease[],
   context: ReleaseContext,
@@ -34,7 +50,11 @@ export async function takeBack(
     const planned = await planObjects(session, current, "restore", releases);
     const applied = planStages(planned, "restore").flatMap((stage) => stage.applied);
     if (applied.length > 0) say(`Returning to release ${current.number}`);
-    await runStage({ applied, awaited: [] }, context);
+    const writers = applied.filter(({ id }) => hasWritten(id, releases));
+    const others = applied.filter((one) => !writers.includes(one));
+    await runStage({ applied: others, awaited: [] }, context);
+    await endOldWriters(planned, { next: writers, later: [] }, context);
+    await runStage({ applied: writers, awaited: [] }, context);
     const awaited = planned.filter(
       ({ object, action }) => isWorkload(object) && !isMigration(object) && action !== "keep",
     );
@@ -70,6 +90,13 @@ export async function cleanUp({ session: given, say, checkLease }: StageContext)
   const kept = keptReleases(releases);
   for (const release of releases)
     if (!kept.includes(release)) await deleteRelease(session, release);
+}
+
+/** Whether the object writes to a volume in one of the releases. */
+function hasWritten(id: string, releases: readonly StoredRelease[]): boolean {
+  return releases.some(({ content }) =>
+    content.objects.some((one) => objectId(one) === id && writtenPlaces(one).length > 0),
+  );
 }
 
 /** Resolves with undefined if all workloads are ready, or else with a sentence. */
