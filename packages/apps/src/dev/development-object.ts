@@ -8,6 +8,8 @@ import type { StagedFiles } from "./watch/copy-path.js";
 export interface DevOverrides {
   /** Digest of the workload's image on this machine. Pods of an older image are replaced. */
   readonly image?: string | undefined;
+  /** The project's own name for that image. Default: the name in the Compose file. */
+  readonly imageName?: string | undefined;
   /** Whether the project builds the image itself. */
   readonly isBuilt: boolean;
   /** Changes with every restart that was asked for. */
@@ -33,7 +35,8 @@ export function applyDevOverrides(object: KubeObject, development: DevOverrides)
   const { spec } = object as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
   if (!spec?.template) return object;
   const { metadata = {}, spec: pod = { containers: [] } } = spec.template;
-  const { image, isBuilt, restartedAt, updatedFiles, anonymousFolder, staged } = development;
+  const { image, imageName, isBuilt, restartedAt, updatedFiles, anonymousFolder, staged } =
+    development;
   const annotations = {
     ...metadata.annotations,
     ...(image === undefined ? {} : { [IMAGE]: image }),
@@ -71,6 +74,7 @@ export function applyDevOverrides(object: KubeObject, development: DevOverrides)
         {
           imagePullPolicy: "IfNotPresent",
           ...container,
+          ...(imageName === undefined ? {} : { image: imageName }),
           ...(volumeMounts.length > 0 ? { volumeMounts } : {}),
         },
         ...others,

@@ -35,7 +35,7 @@ import { type DevOverrides, applyDevOverrides } from "./development-object.js";
 import { serviceDnsProblem } from "./names-obstacle.js";
 import { requestedPorts } from "./port-wishes.js";
 import type { RunningApp } from "./running-app.js";
-import { findOrPullImage, readImageVolumes } from "./service-image.js";
+import { getServiceImage, readImageVolumes } from "./service-image.js";
 import { stageFiles } from "./watch/prepare-shared-folders.js";
 import { recordStagedFiles, stagingKey, reuseUnchangedFiles } from "./watch/reuse-staged-files.js";
 import { effectOf } from "./watch/sync-or-rebuild.js";
@@ -260,14 +260,13 @@ export class LiveProject {
     const { io, clock, dataDir, shareImage, namespace } = this.#options;
     const { name, build } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
-    const image = await (build
-      ? builds.imageOf(workload)
-      : findOrPullImage(workload.container.image ?? "", store, this.#options));
+    const sources = { store, builds, workloads: this.#project.workloads };
+    const { image, imageName } = await getServiceImage(workload, sources, this.#options);
     const digest = image?.target.digest;
     const known = this.#developments.get(name);
     const preparation = preparationKey(workload);
     const isSame = !this.#toMountAgain.delete(name) && this.#prepared.get(name) === preparation;
-    if (isSame && known?.image === digest) return;
+    if (isSame && known?.image === digest && known?.imageName === imageName) return;
     const ofImage = await readImageVolumes(image, store);
     const anonymousFolder = this.#placeAnonymousVolumes(workload, ofImage);
     const withoutRoot = !shareImage && needsUserNamespace() && hasSubordinateIds();
@@ -281,6 +280,7 @@ export class LiveProject {
     const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
     this.#developments.set(name, {
       image: digest,
+      imageName,
       isBuilt: build !== undefined,
       anonymousFolder,
       staged,

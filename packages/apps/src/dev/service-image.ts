@@ -2,6 +2,7 @@
 import { isHostImage } from "@sagong/api/extensions";
 import { errorText, escapeLine, seededRandom } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
+import type { Workload } from "@sagong/compose";
 import {
   hostPlatform,
   ImageError,
@@ -12,12 +13,40 @@ import {
 } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { fullName } from "../project/build/run-builder.js";
+import type { ServiceBuilds } from "../project/build/service-builds.js";
+import { ownImageName } from "./own-image-name.js";
+import type { ProjectLocation } from "./projects/project-process.js";
+
+export interface ImageSources {
+  readonly store: ImageStore;
+  readonly builds: ServiceBuilds;
+  /** A service may use the image that another one builds. */
+  readonly workloads: readonly Workload[];
+}
+
+/** `imageName` is set if the pods must use another name than the Compose file. */
+export async function getServiceImage(
+  workload: Workload,
+  { store, builds, workloads }: ImageSources,
+  context: CommandContext & ProjectLocation,
+): Promise<{ readonly image: NamedImage | undefined; readonly imageName?: string }> {
+  const { image: name = "", imagePullPolicy } = workload.container;
+  const source = [workload, ...workloads].find((one) => one.build && one.container.image === name);
+  if (!source) return { image: await findOrPullImage(name, store, context) };
+  const built = await builds.imageOf(source);
+  // A registry does not know the project's own tag.
+  if (imagePullPolicy === "Always") return { image: built };
+  const imageName = ownImageName(name, context);
+  const image = { ...built, name: fullName(imageName) };
+  await store.name([image.name], image.target);
+  return { image, imageName };
+}
 
 /**
  * Shows the download of a missing image. If the download fails, the node tries again and explains
  * the failure.
  */
-export async function findOrPullImage(
+async function findOrPullImage(
   image: string,
   store: ImageStore,
   { io, clock, progress }: CommandContext,

@@ -10,6 +10,7 @@ import {
   type StyleName,
 } from "@sagong/base/terminal";
 import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.js";
+import { plainImageName } from "../own-image-name.js";
 import {
   chooseApps,
   currentPods,
@@ -80,7 +81,7 @@ export function containersText(
       status !== undefined ||
       (!isOneOff && ["running", "restarting"].includes(dockerState(state))),
   );
-  const imageOf = (pod?: Pod): string => pod?.spec?.containers[0]?.image ?? "";
+  const imageOf = (pod?: Pod): string => plainImageName(pod?.spec?.containers[0]?.image ?? "");
   const serverOf = (pod?: Pod): string => pod?.spec?.nodeName ?? "";
   if (services && output !== "json")
     return formatTable([...new Set(shown.map((one) => one.service))].map((name) => [name]));
