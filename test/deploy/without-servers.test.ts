@@ -71,7 +71,6 @@ it.skipIf(!canRun || !hasDebianPrograms())(
     const image = {
       Dockerfile: `FROM scratch
 COPY root /
-COPY --chown=999:999 data /tmp
 COPY --chown=999:999 data /var/lib/postgresql/data
 ENV PATH=${writePostgresFiles(computer.imageRoot)}:/bin PGDATA=/var/lib/postgresql/data/pg PGCONNECT_TIMEOUT=2
 USER postgres
@@ -110,5 +109,39 @@ sagong exec -n shop db-0 -- psql -h 127.0.0.1 -Atc "select 'stored ' || id from 
     await annotate(`${confirmed.length} rows were confirmed, and ${stored.size} are stored`);
     expect(confirmed.length).toBeGreaterThanOrEqual(40);
     expect(confirmed.filter((row) => !stored.has(row))).toEqual([]);
+  },
+);
+
+it.skipIf(!canRun)(
+  "checkouts that build the same names at once run their own code",
+  { timeout: 2 * LIMIT_MS },
+  async () => {
+    const computer = await openComputer();
+    const compose = `name: shop
+services:
+  base: { build: ., profiles: [tools] }
+  web:
+    build: { dockerfile_inline: "FROM base\\nCOPY name /top", additional_contexts: { base: "service:base" } }
+    command: sleep 600
+    init: true
+`;
+    for (const name of ["main", "branch", "draft"]) {
+      const files = { "compose.yaml": compose, Dockerfile: "FROM scratch\nCOPY root name /", name };
+      await computer.write(name, new Map(Object.entries(files)));
+      await computer.runOrThrow(`cp -a image/root ${name}`);
+    }
+    const script = `(cd draft && sagong dev up --data-dir ../.sagong -d)
+for name in main branch; do (cd $name && sagong deploy --yes -n $name) & done
+wait
+for name in main branch; do echo "$name has $(sagong exec -n $name deployment/web -- cat /name /top)"; done
+sagong delete pods --all
+sagong rollout status deployment/web
+echo "draft has $(sagong exec deployment/web -- cat /name /top)"`;
+
+    const { stdout, stderr } = await computer.run(withCluster(computer, script));
+
+    expect(stdout + stderr).toMatch(
+      /main has mainmain\nbranch has branchbranch\n[^]*draft has draftdraft\n/,
+    );
   },
 );

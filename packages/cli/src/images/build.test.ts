@@ -54,9 +54,11 @@ describe("sagong image build", () => {
     const built = await type("build", "-t", "shop:1", "-t", "x.io/shop:2", ...flags, ...more, dir);
     expect(built).toMatchObject({ code: 0, err: "Step 1\n" });
     expect(built.out).toMatch(/^Built shop:1, [a-f\d]{12}\n$/);
-    const [line = ""] = readFileSync(join(dir, "calls"), "utf8").split("\n");
+    const [line = "", save, remove] = readFileSync(join(dir, "calls"), "utf8").split("\n");
+    const [own] = /\S+:building-\S+/.exec(line) ?? [];
+    expect([save?.split(" ").at(-1), remove]).toEqual([own, `rmi ${own}`]);
     expect(line.replace(/^build --iidfile \S+ /, "")).toBe(
-      `--tag shop:1 --tag x.io/shop:2 --file F --build-arg A=1 --build-arg B --target t --platform linux/arm64 --no-cache ${dir}`,
+      `--tag shop:1 --tag x.io/shop:2 --tag ${own} --file F --build-arg A=1 --build-arg B --target t --platform linux/arm64 --no-cache ${dir}`,
     );
     expect((await type("ls")).out).toMatch(/\nshop +1 .*\nx\.io\/shop +2 /);
   });

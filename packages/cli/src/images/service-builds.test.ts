@@ -258,6 +258,23 @@ it("builds another service's image first, and refuses a dependency cycle", async
   await expect(build(compose)).rejects.toThrow("built from each other: app → web → ");
 });
 
+const layered = (checkout: string): string => `services:
+  web: {build: {dockerfile_inline: FROM shop-base, target: ${checkout}-web}}
+  base: {build: {target: ${checkout}-base}}`;
+
+it("lets no other checkout build a base between that base and its user", async () => {
+  cpSync(join(dir, "shop"), join(dir, "copy/shop"), { recursive: true });
+  await Promise.all([build(layered("a")), build(layered("b"), { folder: "copy/shop" })]);
+  const order = readFileSync(join(dir, "calls"), "utf8").match(/(?<=--target )\S+/g);
+  expect(order?.join()).toMatch(/^(.)-base,\1-web,(.)-base,\2-web$/);
+});
+
+it("builds a base again if its name leads to another image in the builder", async () => {
+  await build(layered("a"));
+  write("images", "other localhost/shop-base:latest\n");
+  expect((await build(layered("a")))[0]).toContain("--target a-base");
+});
+
 it("follows the branch of a Git repository", async () => {
   const commit = (): void => {
     const user = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];

@@ -107,7 +107,7 @@ describe("sagong import", () => {
     const hint = /^Note: services\.web\.build: .*\nNote: --build builds these images now\n$/;
     expect(await type("")).toMatchObject({ code: 0, err: expect.stringMatching(hint) });
     mkdirSync(join(dir, "bin"));
-    const script = `#!/bin/sh\necho "$1 $4 $5 $8" >&2\nexit 3\n`;
+    const script = `#!/bin/sh\nfor last; do :; done\necho "$1 $4 $5 $last" >&2\nexit 3\n`;
     writeFileSync(join(dir, "bin/docker"), script, { mode: 0o755 });
     const env = { PATH: join(dir, "bin"), TMPDIR: dir, HOME: dir };
     const { signal } = new AbortController();

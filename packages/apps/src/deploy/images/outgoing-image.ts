@@ -3,7 +3,9 @@ import { type SentBlob, sentImageReference } from "@sagong/api/extensions";
 import { CommandError } from "@sagong/client/session";
 import {
   type ImageStore,
+  type NamedImage,
   parseImageReference,
+  parseManifest,
   parsePlatform,
   storedName,
 } from "@sagong/node/images";
@@ -31,10 +33,10 @@ export async function readOutgoingImage(
   { namespace, platform }: { readonly namespace: string; readonly platform: string },
 ): Promise<OutgoingImage> {
   const parsed = parseImageReference(name);
-  const found = await store.find(storedName(parsed));
+  const found = await findLocalImage(store, name);
   if (!found) throw new CommandError(`Cannot send ${name}: this machine has no such image`);
   const wanted = parsePlatform(platform);
-  const { digest, manifest, config } = await store.openImage(found.target, wanted, name);
+  const { digest, manifest, config } = await store.openImage(found, wanted, name);
   const parts = [{ digest, mediaType: manifest.mediaType }, manifest.config, ...manifest.layers];
   const blobs: OutgoingBlob[] = [];
   // An image may contain the same layer several times.
@@ -50,9 +52,22 @@ export async function readOutgoingImage(
   const { os = wanted.os, architecture = wanted.architecture } = config;
   const shortName = parsed.repository.slice(parsed.repository.lastIndexOf("/") + 1);
   return {
-    name,
+    name: name.replace(/@.*/, ""),
     reference: sentImageReference({ namespace, name: shortName, digest }),
     platform: `${os}/${architecture}`,
     blobs,
   };
+}
+
+/** A reference by digest also finds an image whose name has moved to another one. */
+export async function findLocalImage(
+  store: ImageStore,
+  reference: string,
+): Promise<NamedImage["target"] | undefined> {
+  const parsed = parseImageReference(reference);
+  const { digest } = parsed;
+  if (digest === undefined) return (await store.find(storedName(parsed)))?.target;
+  if (!(await store.blobs.find(digest))) return undefined;
+  const bytes = await store.blobs.read(digest);
+  return { mediaType: parseManifest(bytes, reference).mediaType, digest, size: bytes.length };
 }

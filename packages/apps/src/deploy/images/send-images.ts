@@ -40,7 +40,7 @@ export async function sendImages(
     const nodes = suited.receivers
       .filter((node) => !unusable.has(node.name))
       .map((node) => new ImageCalls(node.name, image, { calls, clock, store, signal }));
-    const [title] = name.split("@");
+    const title = image.name;
     const outcome = await spreadImage(nodes, {
       clock,
       signal,
@@ -48,7 +48,7 @@ export async function sendImages(
       onUpload: (node, bytes) => io.err(`Sending ${title} to ${node}: ${humanBytes(bytes)}\n`),
       onRetry: (node, { message }) => warn(`Sending to ${node} was interrupted: ${message}`),
     });
-    requireCopies(name, outcome);
+    requireCopies(title, outcome);
     for (const [node, { message, reason }] of outcome.failures) {
       warn(`Node ${node} is skipped: ${message}`);
       if (reason !== "refused") unusable.add(node);

@@ -31,7 +31,8 @@ import { configVersions, normalizeObjects, withInstalledHooks } from "./release-
 import { listReleases } from "./release-store.js";
 import { renderChart } from "./render-chart.js";
 import { reportAddresses } from "./report-addresses.js";
-import { buildImages, type BuiltImages, resolveImages } from "./resolve-images.js";
+import { type BuiltImages, resolveImages } from "./resolve-images.js";
+import { withBuiltImages } from "./with-built-images.js";
 import { withSentImages } from "./with-sent-images.js";
 
 export interface DeployFlags extends ReleaseFlags, AcmeFlags {
@@ -76,11 +77,13 @@ export async function deployProject(
     environment: flags.environment,
   };
   checkTarget(choice, io);
-  const built = await buildImages(first.workloads, selectProject(flags, 1).dataDir, context);
-  return withTarget(choice, io, async (target) => {
-    const project = await fitToCluster(first, target, flags, io);
-    return deploy(target, { project, built, flags }, context);
-  });
+  const { dataDir } = selectProject(flags, 1);
+  return withBuiltImages(first.workloads, { ...context, dataDir }, (built) =>
+    withTarget(choice, io, async (target) => {
+      const project = await fitToCluster(first, target, flags, io);
+      return deploy(target, { project, built, flags }, context);
+    }),
+  );
 }
 
 async function fitToCluster(

@@ -7,6 +7,7 @@ import { typeCommand } from "@sagong/base/testing";
 import { buildImage, defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
+import { readOutgoingImage } from "../images/outgoing-image.js";
 import type { ReleasedImage } from "./release.js";
 import { type ImageChoice, resolveImages } from "./resolve-images.js";
 
@@ -16,6 +17,7 @@ const POD = {
   metadata: { name: "db" },
   spec: { template: { spec: { containers: [{ name: "db", image: "shop-db" }] } } },
 } as KubeObject;
+const FULL_NAME = "docker.io/library/shop-db:latest";
 const RELEASED = { reference: "sagong.alt/shop/db@sha256:a", sentDigest: "sha256:a", inputs: "1" };
 const env = { HOME: mkdtempSync(join(tmpdir(), "sagong-resolve-")) };
 let target: NamedImage["target"];
@@ -38,7 +40,7 @@ afterAll(() => rmSync(env.HOME, { recursive: true }));
 async function resolve(inputs: string | undefined, other: Partial<ImageChoice> = {}) {
   const choice: ImageChoice = {
     objects: [POD],
-    built: new Map([["shop-db", { target, inputs }]]),
+    built: new Map([[FULL_NAME, { target, inputs }]]),
     before: { "shop-db": RELEASED },
     pull: false,
     isInCluster: (reference) => Promise.resolve(reference === RELEASED.reference),
@@ -76,7 +78,14 @@ it("releases the new build with --pull, or if the cluster has lost the image", a
   expect(await resolve("1", { isInCluster: () => Promise.resolve(false) })).toEqual(ownBuild("1"));
 });
 
-it("records no inputs for an image that another command has built meanwhile", async () => {
-  const built = new Map([["shop-db", { target: { ...target, digest: "sha256:b" }, inputs: "1" }]]);
-  expect(await resolve("1", { built })).toEqual(ownBuild());
+it("releases and sends its own build after another checkout has taken the name", async () => {
+  const store = await ImageStore.open(defaultStoreFolder(env), realClock());
+  const folder = join(env.HOME, "branch");
+  mkdirSync(join(folder, "feature"), { recursive: true });
+  const other = await buildImage(store, "shop-db", { folder, config: {} });
+  expect(other.target.digest).not.toBe(target.digest);
+  expect(await resolve("2")).toEqual(ownBuild("2"));
+  const place = { namespace: "shop", platform: "linux/amd64" };
+  const { reference } = await readOutgoingImage(store, ownBuild().reference, place);
+  expect(reference).toBe(`sagong.alt/shop/shop-db@${target.digest}`);
 });

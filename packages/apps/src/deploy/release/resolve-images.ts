@@ -1,8 +1,10 @@
-/** Finds the digest of each image of a release. Builds images, but sends none. */
+/**
+ * Finds the digest of each image of a release. A built image is never looked up by its name, because
+ * other checkouts on this machine build the same names.
+ */
 import type { KubeObject } from "@sagong/api";
 import { isHostImage } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
-import type { Workload } from "@sagong/compose";
 import {
   defaultStoreFolder,
   ImageError,
@@ -13,13 +15,12 @@ import {
 } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { fullName } from "../../project/build/run-builder.js";
-import { ServiceBuilds } from "../../project/build/service-builds.js";
 import type { UpdatedImage } from "../../project/build/update-image.js";
 import { imageNames, podTemplateOf } from "../../project/object-kinds.js";
 import { askRegistry } from "../images/ask-registry.js";
 import type { ReleaseContent, ReleasedImage } from "./release.js";
 
-/** The images that the project builds, by name. */
+/** The images that the project builds, by their full names. */
 export type BuiltImages = ReadonlyMap<string, UpdatedImage>;
 
 export interface ImageChoice {
@@ -38,23 +39,6 @@ export interface ImageChoice {
 export interface ResolvedImages {
   readonly images: ReleaseContent["images"];
   readonly remarks: readonly string[];
-}
-
-export async function buildImages(
-  workloads: readonly Workload[],
-  dataDir: string,
-  { io, clock, progress }: CommandContext,
-): Promise<BuiltImages> {
-  const own = workloads.filter(({ build }) => build !== undefined);
-  const builds = new ServiceBuilds(workloads, { io, clock, say: progress.say, dataDir }).start(own);
-  try {
-    const entries = own.map(
-      async (one) => [one.container.image ?? "", await builds.resultOf(one)] as const,
-    );
-    return new Map(await Promise.all(entries));
-  } finally {
-    await builds.close();
-  }
 }
 
 /**
@@ -76,9 +60,10 @@ export async function resolveImages(
     const known = Object.hasOwn(before, name) ? before[name] : undefined;
     const local = isPinned ? undefined : stored.find((image) => image.name === fullName(name));
     const isFresh = pull || isAlwaysPulled(name, objects);
-    const send = ({ target: { digest } }: NamedImage): ReleasedImage =>
+    const send = ({ target: { digest } }: Pick<NamedImage, "target">): ReleasedImage =>
       known?.sentDigest === digest ? known : { reference: `${name}@${digest}`, sentDigest: digest };
-    if (local && built.has(name)) return chooseBuild(name, send(local), choice, context);
+    const own = built.get(fullName(name));
+    if (own) return chooseBuild(name, send(own), choice, context);
     if (local && !isFresh && !wasPulled(local, stored)) return send(local);
     if (known && !isFresh) return known;
     try {
@@ -115,9 +100,8 @@ async function chooseBuild(
   { built, before, pull, isInCluster }: ImageChoice,
   { progress }: CommandContext,
 ): Promise<ReleasedImage> {
-  const { target, inputs } = built.get(name) ?? {};
-  // Another command may have given the name to another image since the build.
-  if (inputs === undefined || target?.digest !== own.sentDigest) return own;
+  const { inputs } = built.get(fullName(name)) ?? {};
+  if (inputs === undefined) return own;
   const known = Object.hasOwn(before, name) ? before[name] : undefined;
   if (pull || known?.inputs !== inputs || known.sentDigest === own.sentDigest)
     return { ...own, inputs };

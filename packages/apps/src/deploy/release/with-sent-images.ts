@@ -15,8 +15,8 @@ import {
   readDockerConfig,
   storedName,
 } from "@sagong/node/images";
-import { fullName } from "../../project/build/run-builder.js";
 import { hasImage } from "../images/has-image.js";
+import { findLocalImage } from "../images/outgoing-image.js";
 import { sendImages } from "../images/send-images.js";
 import type { Release, ReleasedImage } from "./release.js";
 
@@ -37,7 +37,7 @@ export async function withSentImages(session: Session, release: Release): Promis
   return { ...release, content: { ...content, images: Object.fromEntries(entries) } };
 }
 
-/** Resolves with the image's name in the store. Undefined if this machine does not send it. */
+/** Resolves with the image's reference by digest. Undefined if this machine does not send it. */
 async function prepareSource(
   session: Session,
   store: ImageStore,
@@ -45,9 +45,12 @@ async function prepareSource(
   { reference, sentDigest: digest, isPrivate }: ReleasedImage,
 ): Promise<string | undefined> {
   if (digest === undefined) return undefined;
-  // An image that the release has kept from the previous one may come from a colleague's machine.
-  if (!isPrivate)
-    return (await store.find(fullName(name)))?.target.digest === digest ? name : undefined;
+  if (!isPrivate) {
+    const pinned = `${name}@${digest}`;
+    // An image that the release has kept from the previous one may come from a colleague's machine.
+    const isForeign = parseSentImage(reference) && !(await findLocalImage(store, pinned));
+    return isForeign ? undefined : pinned;
+  }
   // The name has no tag, so that `sagong dev` keeps the image for this machine's platform.
   const source = storedName({ ...parseImageReference(name), digest });
   if (await store.find(source)) return source;

@@ -43,6 +43,8 @@ export interface InputsRecord {
   readonly content: string;
   /** Empty if the attributes do not prove that the content is the same. */
   readonly stats: string;
+  /** Digest of the image's own ids in the builder's store. Empty unless other builds need it there. */
+  readonly ids: string;
 }
 
 const ANNOTATION = "sagong.dev/build-inputs";
@@ -94,12 +96,16 @@ export function idsOf(name: string, images: readonly BuilderImage[]): readonly s
  */
 export async function describeInputs(
   { settings, files, stats, isSettled }: BuildInputs,
-  { bases, known }: { readonly bases: string; readonly known: readonly NamedImage[] },
+  {
+    bases,
+    ids,
+    known,
+  }: Pick<InputsRecord, "bases" | "ids"> & { readonly known: readonly NamedImage[] },
   signal: AbortSignal,
 ): Promise<InputsRecord> {
   const same = known.map(recordOf).find((record) => record?.stats === stats);
   const content = same?.content ?? (await digestOfContent(files, signal));
-  return { settings, bases, content, stats: isSettled ? stats : "" };
+  return { settings, bases, content, stats: isSettled ? stats : "", ids };
 }
 
 export function isBuiltFrom(
@@ -111,16 +117,19 @@ export function isBuiltFrom(
 }
 
 export function recordOf({ target }: NamedImage): InputsRecord | undefined {
-  const [settings, bases = "", content = "", stats = ""] =
+  const [settings, bases = "", content = "", stats = "", ids = ""] =
     target.annotations?.[ANNOTATION]?.split(",") ?? [];
-  return settings === undefined ? undefined : { settings, bases, content, stats };
+  return settings === undefined ? undefined : { settings, bases, content, stats, ids };
 }
 
 export function withRecord(
   target: NamedImage["target"],
-  { settings, bases, content, stats }: InputsRecord,
+  { settings, bases, content, stats, ids }: InputsRecord,
 ): NamedImage["target"] {
-  return { ...target, annotations: { [ANNOTATION]: [settings, bases, content, stats].join(",") } };
+  return {
+    ...target,
+    annotations: { [ANNOTATION]: [settings, bases, content, stats, ids].join(",") },
+  };
 }
 
 export function digestOf(value: unknown): string {

@@ -15,7 +15,7 @@ export type BuilderName = "buildah" | "podman" | "docker";
 
 interface BuiltImage {
   readonly id: string;
-  /** One of the image's names, including the tag. */
+  /** A name that no other build uses. Only the images of a builder with `untag` have it. */
   readonly name: string;
 }
 
@@ -24,6 +24,8 @@ interface Builder {
   readonly build: readonly string[];
   /** Arguments that save the image as an archive with uncompressed layers. */
   readonly save: (image: BuiltImage, file: string) => readonly string[];
+  /** Arguments that remove a name. Set if the builder saves images by name. */
+  readonly untag?: readonly string[];
   /** Arguments that print the id and the name of each image in the builder's own store. */
   readonly list: readonly string[];
 }
@@ -49,6 +51,7 @@ export const BUILDERS: Readonly<Record<BuilderName, Builder>> = {
   docker: {
     build: ["build"],
     save: ({ name }, file) => ["save", "--output", file, name],
+    untag: ["rmi"],
     list: [...LIST, "{{.ID}} {{.Repository}}:{{.Tag}}"],
   },
 };

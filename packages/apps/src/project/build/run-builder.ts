@@ -1,8 +1,10 @@
 /** Builds an image with another program, and imports the result into the image store. */
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { errorText } from "@sagong/base";
 import { installCommand } from "@sagong/base/real";
 import { EXEMPT, type Io, isInstalled, waitForExit } from "@sagong/base/terminal";
 import {
@@ -18,6 +20,7 @@ import { shortNameSettings } from "./short-names.js";
 import { sharedNetworkNotice, stepIsolation } from "./step-isolation.js";
 
 const READ_BYTES = 1024 * 1024;
+const UNTAG_MS_MAX = 30_000;
 
 interface BuilderIo extends Io {
   /** Prints a line that is not part of the builder's output. */
@@ -51,17 +54,35 @@ export function runBuilder(
     const [idFile, archive] = [join(folder, "id"), join(folder, "image.tar")];
     const file = request.file === "-" ? join(folder, "Dockerfile") : request.file;
     if (file !== undefined && request.file === "-") await writeFile(file, io.stdin);
-    const given = { ...request, file };
+    const { save, untag } = BUILDERS[builder];
+    // Another build may take the requested names before this image is saved.
+    const tag = `building-${randomUUID()}`;
+    const name = referenceText({ ...parseImageReference(request.tags[0] ?? ""), tag });
+    const given = { ...request, file, tags: untag ? [...request.tags, name] : request.tags };
     const complete = builder === "docker" ? given : withUsableNetwork(given, io);
     const words = buildArguments(builder, complete, idFile);
     const settings = builder === "docker" ? {} : shortNameSettings(io.env, folder);
     const built = await spawnBuilder(builder, words, { ...io, env: { ...io.env, ...settings } });
     if (built !== 0) return built;
-    const id = (await readFile(idFile, "utf8")).trim();
-    const name = fullName(request.tags[0] ?? "");
-    const saved = await spawnBuilder(builder, BUILDERS[builder].save({ id, name }, archive), io);
-    return saved === 0 ? importBuiltArchive(store, archive, request, io) : saved;
+    try {
+      const id = (await readFile(idFile, "utf8")).trim();
+      const saved = await spawnBuilder(builder, save({ id, name }, archive), io);
+      return saved === 0 ? await importBuiltArchive(store, archive, request, io) : saved;
+    } finally {
+      if (untag) await removeTag(builder, [...untag, name], io);
+    }
   });
+}
+
+/** Also runs after Ctrl-C. A tag that stays only takes disk space. */
+async function removeTag(
+  builder: BuilderName,
+  words: readonly string[],
+  io: BuilderIo,
+): Promise<void> {
+  const quiet = { ...io, err: () => {}, signal: AbortSignal.timeout(UNTAG_MS_MAX) };
+  const result = await spawnBuilder(builder, words, quiet).catch(errorText);
+  if (result !== 0) io.say(`Warning: ${builder} ${words.join(" ")} has failed: ${result}`);
 }
 
 function withUsableNetwork(request: BuildRequest, io: BuilderIo): BuildRequest {

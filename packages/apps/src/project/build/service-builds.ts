@@ -4,6 +4,7 @@ import { anySignal } from "@sagong/base";
 import { runForOutput } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
+import { BaseNamesLock } from "./base-names-lock.js";
 import { readDockerfile } from "./build-files.js";
 import type { BuilderImage } from "./build-inputs.js";
 import { BUILDERS } from "./builders.js";
@@ -28,6 +29,10 @@ export class ServiceBuilds {
   readonly startedMs: number;
   readonly #options: ServiceBuildsOptions;
   readonly #planned: readonly PlannedBuild[];
+  /** The builds whose images other builds use. */
+  readonly #bases: readonly PlannedBuild[];
+  readonly #lock: BaseNamesLock;
+  readonly #storeFolder: string;
   readonly #started = new Map<PlannedBuild, Promise<UpdatedImage>>();
   readonly #ending = new AbortController();
   readonly #waiting: (() => void)[] = [];
@@ -39,6 +44,14 @@ export class ServiceBuilds {
     const signal = anySignal([options.io.signal, this.#ending.signal]);
     this.#options = { ...options, io: { ...options.io, signal } };
     this.#planned = planBuilds(workloads, readDockerfile);
+    this.#bases = this.#planned.flatMap((one) => findNeededBuilds(one, this.#planned));
+    this.#storeFolder = options.storeFolder ?? defaultStoreFolder(options.io.env);
+    const names = this.#bases.flatMap(({ tags }) => tags);
+    this.#lock = new BaseNamesLock(names, {
+      ...this.#options,
+      storeFolder: this.#storeFolder,
+      onLocked: () => (this.#builderImages = undefined),
+    });
   }
 
   /** Starts the builds of these services. `imageOf()` reports their errors. */
@@ -64,6 +77,7 @@ export class ServiceBuilds {
   async close(): Promise<void> {
     this.#ending.abort(new Error("closed"));
     await Promise.allSettled(this.#started.values());
+    await this.#lock.close();
   }
 
   /** `users` are the builds that wait for this one. */
@@ -78,7 +92,14 @@ export class ServiceBuilds {
     const needed = findNeededBuilds(planned, this.#planned).map((one) =>
       this.#update(one, path).then(({ inputs }) => ({ tags: one.tags, inputs })),
     );
-    const started = Promise.all(needed).then((all) => this.#updateWhenSlotFree(planned, all));
+    const bases = Promise.all(needed);
+    const update = async (): Promise<UpdatedImage> =>
+      this.#updateWhenSlotFree(planned, await bases);
+    const needsLock = needed.length > 0 || this.#bases.includes(planned);
+    // A base may fail while this build still waits for the lock.
+    const started = Promise.all([needsLock ? this.#lock.run(update) : update(), bases]).then(
+      ([image]) => image,
+    );
     this.#started.set(planned, started);
     return started;
   }
@@ -87,17 +108,17 @@ export class ServiceBuilds {
     planned: PlannedBuild,
     needed: UpdateContext["needed"],
   ): Promise<UpdatedImage> {
-    const { io, clock, isForced = false, storeFolder = defaultStoreFolder(io.env) } = this.#options;
+    const { io, clock, isForced = false } = this.#options;
     if (this.#running < BUILDS_MAX) this.#running++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
       io.signal.throwIfAborted();
       return await updateImage(planned, {
         ...this.#options,
-        store: await ImageStore.open(storeFolder, clock),
+        store: await ImageStore.open(this.#storeFolder, clock),
         isForced,
         needed,
-        isBase: this.#planned.some((one) => findNeededBuilds(one, [planned]).length > 0),
+        isBase: this.#bases.includes(planned),
         listBuilderImages: () => (this.#builderImages ??= this.#listBuilderImages()),
         onBuilt: () => (this.#builderImages = undefined),
       });

@@ -6,6 +6,7 @@ import {
   type BuilderImage,
   type BuildInputs,
   describeInputs,
+  digestOf,
   digestOfBases,
   idsOf,
   type InputsRecord,
@@ -56,7 +57,10 @@ export async function updateImage(
   if (before && !isForced && !planned.build.isAlwaysBuilt) {
     const same = known.filter((image) => isBuiltFrom(image, before.record));
     const own = same.filter(({ name }) => names.includes(name));
-    const isInBuilder = planned.tags.every((tag) => idsOf(tag, before.builderImages).length > 0);
+    // In the builder's store, the names may lead to the build of another checkout.
+    const isInBuilder =
+      planned.tags.every((tag) => idsOf(tag, before.builderImages).length > 0) &&
+      own.every((image) => recordOf(image)?.ids === before.record.ids);
     const isNamed = own.length === new Set(names).size;
     const found = own[0] ?? same[0];
     if (found && (!context.isBase || (isNamed && isInBuilder))) {
@@ -82,7 +86,8 @@ async function snapshotInputs(
   const needsList = context.isBase || planned.bases.names.length > 0;
   const builderImages = needsList ? await context.listBuilderImages() : [];
   const bases = digestOfBases(planned, builderImages);
-  const record = await describeInputs(inputs, { bases, known }, context.io.signal);
+  const ids = context.isBase ? digestOf(planned.tags.map((tag) => idsOf(tag, builderImages))) : "";
+  const record = await describeInputs(inputs, { bases, ids, known }, context.io.signal);
   const { needed, dataDir } = context;
   const ignored = ignoredPatterns(planned.build, dataDir);
   const sources = { content: record.content, builderImages, ignored, needed };
@@ -95,7 +100,7 @@ async function confirmInputs(
   before: InputsSnapshot,
   context: UpdateContext,
 ): Promise<InputsSnapshot | undefined> {
-  const after = await snapshotInputs(planned, [], { ...context, isBase: false });
+  const after = await snapshotInputs(planned, [], context);
   const isSame =
     after?.inputs.settings === before.inputs.settings &&
     after.inputs.stats === before.inputs.stats &&

@@ -16,23 +16,30 @@ import { type Clock, delay, hasCode } from "@sagong/base";
 import { ifExists } from "../../if-exists.js";
 import { FileOwners, formatOwnerRecord, type OwnerRecord } from "./file-owners.js";
 
+export interface LockWait {
+  readonly pollMs: number;
+  readonly limitMs: number;
+  /** Called each time that the lock is found taken. May throw to end the wait. */
+  readonly onBusy?: () => void;
+}
+
 const NAME = /^lock-(\d+)$/;
 const FREE = "{}";
-const POLL_MS = 5;
-/** Maximum wait. Locks are held while an index is changed or unused files are removed. */
-const WAIT_MS_MAX = 60_000;
+/** Most locks are held while an index is changed or unused files are removed. */
+const SHORT_WAIT: LockWait = { pollMs: 5, limitMs: 60_000 };
 
-/** Runs `action` with the lock. Rejects if another process holds the lock for a minute. */
+/** Runs `action` with the lock. Rejects if another process holds the lock for too long. */
 export async function withFolderLock<T>(
   dir: string,
   clock: Clock,
   action: () => Promise<T>,
+  wait: LockWait = SHORT_WAIT,
 ): Promise<T> {
   const owner = await new FileOwners(dir).open();
   const own = join(dir, `lock.${owner.id}`);
   try {
     await writeFile(own, formatOwnerRecord(owner));
-    const lock = await takeLock(dir, own, clock);
+    const lock = await takeLock(dir, own, clock, wait);
     try {
       return await action();
     } finally {
@@ -47,8 +54,8 @@ export async function withFolderLock<T>(
   }
 }
 
-async function takeLock(dir: string, own: string, clock: Clock): Promise<string> {
-  const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
+async function takeLock(dir: string, own: string, clock: Clock, wait: LockWait): Promise<string> {
+  const untilMs = clock.monotonicMs() + wait.limitMs;
   const owners = new FileOwners(dir);
   for (;;) {
     const last = await lastNumber(dir);
@@ -67,9 +74,12 @@ async function takeLock(dir: string, own: string, clock: Clock): Promise<string>
       continue;
     }
     if (clock.monotonicMs() > untilMs) {
-      throw new Error(`${dir} has been in use by process ${holder.pid} for a minute`);
+      throw new Error(
+        `${dir} has been in use by process ${holder.pid} for ${wait.limitMs / 1_000} s`,
+      );
     }
-    await delay(clock, POLL_MS);
+    wait.onBusy?.();
+    await delay(clock, wait.pollMs);
   }
 }
 
