@@ -103,3 +103,14 @@ it("startBackups() kills the command and its children when the machine stops", a
   expect(readFileSync(join(dir, "copy"), "utf8")).toBe("");
   expect(said).toEqual([]);
 });
+
+it("startBackups() pushes out no backup while it retries a command", async () => {
+  start("false");
+  for (let failures = 1; failures <= 6; failures++) {
+    await waitUntil(() => expect(metrics()).toContain(`\nsagong_backup_failures ${failures}\n`));
+    await advanceClock(clock, HOUR_MS / 12);
+  }
+  expect(listKeptBackups()).toEqual(["a-20260101T000000Z.tar"]);
+  await advanceClock(clock, HOUR_MS);
+  await waitUntil(() => expect(listKeptBackups()).toHaveLength(2));
+});

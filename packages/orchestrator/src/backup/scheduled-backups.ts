@@ -3,10 +3,11 @@
  * store member: they need neither the other machines nor a leader, and any machine that is left has
  * a recent one.
  *
- *   due ─▶ save ─▶ command ─▶ delete old backups ─▶ metrics
+ *   due ─▶ save ─▶ delete old backups ─▶ command ─▶ metrics
  *    ▲                                                │
  *    └──── after the interval, or sooner after a failure
  */
+import { existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, MetricsRegistry, sleep } from "@sagong/base";
@@ -55,16 +56,22 @@ export function startBackups(
   };
 }
 
+interface SavedBackup {
+  readonly path: string;
+  readonly atMs: number;
+}
+
 type BackupContext = ScheduledBackupsDependencies & { readonly signal: AbortSignal };
 
 async function runSchedule(options: ScheduledBackupsOptions, around: BackupContext): Promise<void> {
   const { machine, dir, metricsFile } = options;
-  const { everyMs } = options.schedule;
+  const { everyMs, command } = options.schedule;
   const { clock, say, signal } = around;
   // If the folder cannot be read, the first backup reports the error.
   const names = await readdir(dir).catch(() => []);
   let lastMs = backupsOf(machine, names)[0]?.atMs ?? 0;
   let failures = 0;
+  let saved: SavedBackup | undefined;
   // A future timestamp means that the clock was wrong. Such a timestamp must not stop the backups.
   let dueMs = Math.min(lastMs, clock.wallMs()) + everyMs;
   for (;;) {
@@ -76,10 +83,12 @@ async function runSchedule(options: ScheduledBackupsOptions, around: BackupConte
       await sleep(clock, waitMs, signal);
     }
     if (signal.aborted) return;
-    const atMs = clock.wallMs();
-    const path = join(dir, backupName(machine, atMs));
     try {
-      await makeBackup(path, options, around);
+      // A failed command gets the same file again. A new one per retry would push out older backups.
+      if (!saved || clock.wallMs() >= saved.atMs + everyMs || !existsSync(saved.path))
+        saved = await makeBackup(options, around);
+      const { path, atMs } = saved;
+      if (command !== undefined) await runBackupCommand(command, path, around);
       if (failures > 0) say(`The backup works again: ${path}`);
       [lastMs, failures, dueMs] = [atMs, 0, atMs + everyMs];
     } catch (error) {
@@ -93,16 +102,17 @@ async function runSchedule(options: ScheduledBackupsOptions, around: BackupConte
 }
 
 async function makeBackup(
-  path: string,
-  { machine, dir, schedule: { command, keep } }: ScheduledBackupsOptions,
-  { save, ...around }: BackupContext,
-): Promise<void> {
+  { machine, dir, schedule: { keep } }: ScheduledBackupsOptions,
+  { save, clock, signal }: BackupContext,
+): Promise<SavedBackup> {
+  const atMs = clock.wallMs();
+  const path = join(dir, backupName(machine, atMs));
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  await save(path, around.signal);
+  await save(path, signal);
   for (const { name } of backupsOf(machine, await readdir(dir)).slice(keep)) {
     await rm(join(dir, name), { force: true });
   }
-  if (command !== undefined) await runBackupCommand(command, path, around);
+  return { path, atMs };
 }
 
 async function writeMetricsFile(
