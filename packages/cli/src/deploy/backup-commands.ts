@@ -59,7 +59,9 @@ const VOLUMES = ["[volumes...]", "names of volumes or claims (default: all)"] as
 
 export const backupNowCommand: Command = (args, io) => {
   const program = addDeployedProjectFlags(createProgram("sagong backup now", io))
-    .description("Back up the volumes of a deployed app now.")
+    .description(
+      "Back up the volumes of a deployed app now. This removes no backup, and the new one never expires.",
+    )
     .argument(...VOLUMES)
     .addHelpText("after", "\nExamples:\n  sagong backup now\n  sagong backup now uploads");
   return forEachVolume({ program, args, io }, async (session, app, { claimName: claim, node }) => {

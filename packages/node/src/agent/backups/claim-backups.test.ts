@@ -14,6 +14,7 @@ import { VolumeBackups, type VolumeBackupsDependencies } from "./volume-backups.
 const KEY = { namespace: "shop", name: "data" };
 const USER = { claimName: "data", volumeName: "data", secretName: "keys", pod: { metadata: {} } };
 const ENTRIES = { repository: "/backups", RESTIC_PASSWORD: "secret" };
+const DAY_MS = 86_400_000;
 const NEVER = new AbortController().signal;
 
 let dataDir = "";
@@ -67,10 +68,36 @@ it("a claim that only names the volume of another claim gets no backup of it", a
   expect(repository.save).not.toHaveBeenCalled();
 });
 
+it.each([0, DAY_MS])("a backup by hand after %i ms removes nothing", async (ageMs) => {
+  const { backups, repository, clock } = openBackups("own");
+  clock.advance(ageMs);
+  await backups.step(USER, { isForced: true });
+  await backups.step(USER, { isForced: false });
+  expect(repository.save.mock.calls).toMatchObject([["pvc-1", { isScheduled: false }]]);
+  expect(repository.removeOldSnapshots).not.toHaveBeenCalled();
+});
+
+it.each([true, false])(
+  "a retry keeps isScheduled: %s of the failed backup",
+  async (isScheduled) => {
+    const { backups, repository, clock } = openBackups("own");
+    repository.save.mockRejectedValueOnce(new Error("cannot write"));
+    clock.advance(isScheduled ? DAY_MS : 0);
+    await backups.step(USER, { isForced: !isScheduled });
+    expect(backups.state?.savedAtMs).toBeUndefined();
+    expect(repository.removeOldSnapshots).not.toHaveBeenCalled();
+    clock.advance(60_000);
+    await backups.step(USER, { isForced: false });
+    expect(repository.save.mock.calls[1]).toMatchObject(["pvc-1", { isScheduled }]);
+    expect(repository.removeOldSnapshots).toHaveBeenCalledTimes(isScheduled ? 1 : 0);
+  },
+);
+
 it("a failed retention is retried without new backups, which would push out the old ones", async () => {
   const { backups, repository, clock } = openBackups("own");
   repository.removeOldSnapshots.mockRejectedValueOnce(new Error("cannot prune"));
-  await backups.step(USER, { isForced: true });
+  clock.advance(DAY_MS);
+  await backups.step(USER, { isForced: false });
   expect(backups.state).toMatchObject({ reason: "BackupFailed", detail: "cannot prune" });
   clock.advance(60_000);
   await backups.step(USER, { isForced: false });
@@ -151,7 +178,9 @@ case "$*" in
 *) echo "$*" > ../called;;
 esac`;
   const repository = openWithScript(script);
-  await expect(repository.save("pvc-1", "own", false)).rejects.toThrow("input/output error");
+  await expect(
+    repository.save("pvc-1", { claimUid: "own", hasDump: false, isScheduled: true }),
+  ).rejects.toThrow("input/output error");
   expect(readFileSync(join(dataDir, "called"), "utf8")).toMatch(/ forget 4bba301e$/m);
 });
 

@@ -5,6 +5,8 @@
  *
  * B5 A volume is not saved while its dump waits to be loaded. Its backup would be empty.
  * B6 Only the volume that is bound to the claim is read. Any user can name another one in a claim.
+ * B7 Only a backup that the schedule asks for starts the retention, or counts in it. People back up
+ *    by hand after an accident, and the damaged data must not replace the good backup of that day.
  */
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
@@ -179,21 +181,23 @@ export class ClaimBackups {
       this.#state = { ...this.#state, reason: "Scheduled", detail: "no dump waits" };
     const repository = openRepository(settings);
     const warning = repository.isOnDiskOf(folder) ? ", on the same disk as the volume" : "";
-    // If only the retention has failed, more backups would push out the older ones within hours.
+    // If only the retention has failed, the backup exists and is not repeated.
     const hasFailed = this.#state.reason === "BackupFailed" && !this.#beforeRetention;
-    const isDue = hasFailed || (dueAtMs !== undefined && clock.wallMs() >= dueAtMs);
+    const isScheduled = !isForced && dueAtMs !== undefined && clock.wallMs() >= dueAtMs;
+    const isDue = hasFailed || isScheduled;
     const shouldSave = isForced || (isDue && (!user.dump || areContainersReady(user.pod)));
     // Wrong settings show at once, and not at the time of the next backup.
     if (shouldSave || !this.#isRepositoryChecked) await repository.createIfMissing();
     this.#isRepositoryChecked = true;
     if (shouldSave) {
       this.#beforeRetention = undefined;
-      const id = await saveVolume(repository, { user, claimUid, folder }, this.#dependencies);
+      const volume = { user, claimUid, folder, isScheduled };
+      const id = await saveVolume(repository, volume, this.#dependencies);
       const savedAtMs = clock.wallMs();
       const detail = `saved as ${id} in ${repository.address}${warning}`;
       const nextMs = settings.times.nextMs(savedAtMs);
       this.#state = { reason: "Saved", detail, savedAtMs, dueAtMs: nextMs };
-      this.#beforeRetention = this.#state;
+      if (isScheduled) this.#beforeRetention = this.#state;
     }
     if (!this.#beforeRetention) return;
     await repository.removeOldSnapshots(claimUid);

@@ -24,6 +24,13 @@ export interface RepositoryPlace extends ResticPlace {
   readonly limit?: RequestLimit | undefined;
 }
 
+export interface NewSnapshot {
+  readonly claimUid: string;
+  readonly hasDump: boolean;
+  /** False for a backup by hand and its retries, which the retention ignores. */
+  readonly isScheduled: boolean;
+}
+
 /** An entry of `restic snapshots --json`. */
 interface ResticSnapshot {
   readonly id: string;
@@ -38,6 +45,7 @@ export const DUMP_SUFFIX = ".dump";
 const QUERY_TIMEOUT_MS = 120_000;
 const TRANSFER_TIMEOUT_MS = 24 * 3_600_000;
 const CLAIM_TAG = "claim=";
+const UNSCHEDULED_TAG = "unscheduled";
 /** restic's exit code for a snapshot without some files. */
 const INCOMPLETE = 3;
 const MISSING = /unable to open config file.*(?:no such file|does not exist)|bucket does not exist/;
@@ -96,8 +104,9 @@ export class ClaimRepository {
   }
 
   /** Saves the folder `name` of `volumes`, and returns the snapshot's id. */
-  async save(name: string, claimUid: string, hasDump: boolean): Promise<string> {
+  async save(name: string, { claimUid, hasDump, isScheduled }: NewSnapshot): Promise<string> {
     const flags = [`--host=${this.#place.nodeName}`, `--tag=${CLAIM_TAG}${claimUid}`];
+    if (!isScheduled) flags.push(`--tag=${UNSCHEDULED_TAG}`);
     const result = await this.#run({
       args: ["backup", ...flags, name, ...(hasDump ? [name + DUMP_SUFFIX] : [])],
       timeoutMs: TRANSFER_TIMEOUT_MS,
@@ -125,7 +134,9 @@ export class ClaimRepository {
     const args = [
       "forget",
       "--prune",
-      "--group-by=",
+      // In one group, an unscheduled snapshot would take the place of its day's scheduled one.
+      "--group-by=tags",
+      `--keep-tag=${UNSCHEDULED_TAG}`,
       `--tag=${CLAIM_TAG}${claimUid}`,
       ...keepFlags,
     ];

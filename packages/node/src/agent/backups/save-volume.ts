@@ -15,12 +15,13 @@ export interface SavedVolume {
   readonly user: ClaimUser;
   readonly claimUid: string;
   readonly folder: string;
+  readonly isScheduled: boolean;
 }
 
 /** Returns the id of the new snapshot. */
 export async function saveVolume(
   repository: Pick<ClaimRepository, "save">,
-  { user: { pod, dump, restore }, claimUid, folder }: SavedVolume,
+  { user: { pod, dump, restore }, claimUid, folder, isScheduled }: SavedVolume,
   dependencies: HookDependencies,
 ): Promise<string> {
   const file = folder + DUMP_SUFFIX;
@@ -31,7 +32,7 @@ export async function saveVolume(
       throw new Error(
         `pod ${pod.metadata.name} has a restore hook but no dump: expected a dump hook that writes to its standard output`,
       );
-    return await repository.save(basename(folder), claimUid, hasDump);
+    return await repository.save(basename(folder), { claimUid, hasDump, isScheduled });
   } finally {
     rmSync(file, { force: true });
   }

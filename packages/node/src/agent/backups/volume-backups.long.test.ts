@@ -124,7 +124,19 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     const script = '#!/bin/sh\nexec /bin/mount "$1" "$2" "${3%,nosymfollow}" "$4" "$5"';
     writeFileSync(join(cluster.dataDir, "mount"), script, { mode: 0o755 });
     const repository = openRepository("right", `${cluster.dataDir}:${process.env["PATH"]}`);
-    expect(await repository.save(basename(folder), "uid", false)).toMatch(/^\w{8}$/);
+    const snapshot = { claimUid: "uid", hasDump: false, isScheduled: true };
+    expect(await repository.save(basename(folder), snapshot)).toMatch(/^\w{8}$/);
+  });
+
+  it("by hand outlast the retention, and push out no scheduled one", async () => {
+    const repository = openRepository("right");
+    const claimUid = "mixed";
+    const ids: string[] = [];
+    for (const isScheduled of [false, true, true, false])
+      ids.push(await repository.save(basename(folder), { claimUid, hasDump: false, isScheduled }));
+    await repository.removeOldSnapshots(claimUid);
+    const kept = (await repository.list()).filter((one) => one.claimUid === claimUid);
+    expect(kept.map(({ id }) => id)).toEqual(ids.toSpliced(1, 1));
   });
 
   it("name a wrong password and a missing restic", async () => {
@@ -172,7 +184,7 @@ async function stage(part: "files" | "dump"): Promise<void> {
 
 function openRepository(password: string, searchPath = process.env["PATH"]): ClaimRepository {
   return new ClaimRepository({
-    settings: parseBackupSettings({ repository: backups, RESTIC_PASSWORD: password }),
+    settings: parseBackupSettings({ repository: backups, RESTIC_PASSWORD: password, keep: "1" }),
     namespace: KEY.namespace,
     claim: KEY.name,
     dataDir: cluster.dataDir,
