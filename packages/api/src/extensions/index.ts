@@ -27,6 +27,7 @@ export {
   type BackupSettings,
   parseBackupSettings,
 } from "./backup/backup-settings.js";
+export { withPipefail } from "./backup/with-pipefail.js";
 export { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "./compose/configuration-digest.js";
 export {
   type Health,

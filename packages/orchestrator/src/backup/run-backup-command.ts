@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { open } from "node:fs/promises";
+import { withPipefail } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
 
@@ -23,7 +24,7 @@ export async function runBackupCommand(
 ): Promise<void> {
   const file = await open(path, "r");
   try {
-    const child = spawn("sh", ["-c", command], {
+    const child = spawn("sh", withPipefail(["sh", "-c", command]).slice(1), {
       stdio: [file.fd, "ignore", "pipe"],
       env: { ...env, SAGONG_BACKUP: path },
       detached: true, // Creates a process group.

@@ -104,8 +104,8 @@ it("startBackups() kills the command and its children when the machine stops", a
   expect(said).toEqual([]);
 });
 
-it("startBackups() pushes out no backup while it retries a command", async () => {
-  start("false");
+it("startBackups() pushes out no backup while it retries a failed pipeline", async () => {
+  start("false | cat");
   for (let failures = 1; failures <= 6; failures++) {
     await waitUntil(() => expect(metrics()).toContain(`\nsagong_backup_failures ${failures}\n`));
     await advanceClock(clock, HOUR_MS / 12);

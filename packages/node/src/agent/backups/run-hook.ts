@@ -1,7 +1,7 @@
 /** Runs a backup hook in the first container of a pod, with a file as its input or output. */
 import { createReadStream, createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
-import { parseBackupHook } from "@sagong/api/extensions";
+import { parseBackupHook, withPipefail } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { anySignal, type Clock } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
@@ -31,7 +31,7 @@ export async function runHook(call: HookCall, dependencies: HookDependencies): P
   const about = `the ${kind} hook of pod ${pod.metadata.name}`;
   const id = await findRunningContainer(pod, runtime);
   if (id === undefined) throw new Error(`${about} cannot run, because its container does not run`);
-  const command = parseBackupHook(hook);
+  const command = withPipefail(parseBackupHook(hook));
   const child = await runtime.exec(id, { command, stdin: kind === "restore", tty: false });
   const timeout = new AbortController();
   const timer = clock.schedule(HOOK_TIMEOUT_MS, () =>
