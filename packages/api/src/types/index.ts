@@ -61,6 +61,7 @@ export {
   isBoundTo,
   isVolumeReservedFor,
   LOCAL_PROVISIONER,
+  nodeNamesOfVolume,
   nodeOfVolume,
   NODES_WITHOUT_ROOM,
   PROVISIONED_BY,

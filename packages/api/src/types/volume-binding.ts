@@ -39,6 +39,19 @@ export function nodeOfVolume({ spec }: PersistentVolume): string | undefined {
   return spec?.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
 }
 
+/** Names of the nodes that have the volume. Empty if the volume is not tied to nodes by name. */
+export function nodeNamesOfVolume({ spec }: PersistentVolume): readonly string[] {
+  const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  return terms.flatMap(({ matchFields = [], matchExpressions = [] }) =>
+    (matchFields.length > 0 ? matchFields : matchExpressions).flatMap(
+      ({ key, operator, values = [] }) =>
+        operator === "In" && (key === "metadata.name" || key === "kubernetes.io/hostname")
+          ? values
+          : [],
+    ),
+  );
+}
+
 /**
  * Whether the volume is created only after the pod has a node. Always true for local folders,
  * whatever the class says.

@@ -1,5 +1,5 @@
 /** `sagong node remove`: permanently removes a machine from the cluster, whether it is running or lost. */
-import type { Io } from "@sagong/base/terminal";
+import { askYesOrNo, canAsk, type Io } from "@sagong/base/terminal";
 import { removeMachine } from "@sagong/orchestrator/parts";
 import { runAdminCommand } from "../cluster/run-admin-command.js";
 import { createProgram, parseDurationFlag, parseArguments } from "../command-line.js";
@@ -7,6 +7,7 @@ import { createProgram, parseDurationFlag, parseArguments } from "../command-lin
 interface Flags {
   readonly dataDir: string;
   readonly timeout: number;
+  readonly yes: boolean;
 }
 
 const TIMEOUT_MS = 300_000;
@@ -14,7 +15,7 @@ const TIMEOUT_MS = 300_000;
 export async function nodeRemoveCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong node remove", io)
     .description(
-      "Remove a machine from the cluster. Its pods move to other nodes, and its store member is removed.",
+      "Remove a machine from the cluster. Its pods move to other nodes, and its store member is removed. If it has volumes, the command names them and asks first.",
     )
     .argument("<name>", "name of the machine's node")
     .option("--data-dir <folder>", "data folder of this machine's control plane", "./.sagong")
@@ -24,20 +25,23 @@ export async function nodeRemoveCommand(args: readonly string[], io: Io): Promis
       parseDurationFlag,
       TIMEOUT_MS,
     )
+    .option("-y, --yes", "remove a machine with volumes without a question", false)
     .addHelpText(
       "after",
       "\nExamples:\n  sagong node remove b\n  sagong node remove b --timeout 1m",
     );
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  const { dataDir, timeout: timeoutMs } = program.opts<Flags>();
+  const { dataDir, timeout: timeoutMs, yes } = program.opts<Flags>();
   const [name = ""] = program.args; // The argument is required by its declaration.
+  const confirm = async (): Promise<boolean> =>
+    yes || (canAsk(io) && (await askYesOrNo(`Remove ${name}?`, io)));
   return runAdminCommand(
     {
       command: "node remove",
       dataDir,
       run: async (operator, dependencies) => {
-        await removeMachine({ name, timeoutMs }, operator, dependencies);
+        await removeMachine({ name, timeoutMs, confirm }, operator, dependencies);
         io.out(`${name} was removed\n`);
       },
     },

@@ -1,7 +1,7 @@
 /**
  * Permanently removes a machine from the cluster, whether it is running or lost:
  *
- *   check that the store keeps its majority ▶ drain ▶ stop the machine's components ▶
+ *   check that the store keeps its majority ▶ ask about volumes ▶ drain ▶ stop its components ▶
  *   remove the store member ▶ list it as removed ▶ revoke its certificates ▶ delete the node
  */
 import { randomUUID } from "node:crypto";
@@ -22,7 +22,7 @@ import {
   waitUntil,
 } from "./control-plane-admin.js";
 import { drainNode } from "./drain-node.js";
-import { describeStrandedClaims } from "./left-claims.js";
+import { describeStrandedClaims, describeVolumesAtRisk } from "./left-claims.js";
 import {
   certificatesOf,
   readMachineAnnotation,
@@ -35,6 +35,8 @@ export interface RemovalOptions {
   readonly name: string;
   /** Maximum time for the pods to end. */
   readonly timeoutMs: number;
+  /** Asks whether to go on. Called before any change, and only if the machine has volumes. */
+  readonly confirm: () => Promise<boolean>;
 }
 
 const LEAVE_MS = 30_000;
@@ -46,7 +48,7 @@ const STORE_MS = 30_000;
 
 /** Rejects with `ClusterError`. */
 export async function removeMachine(
-  { name, timeoutMs }: RemovalOptions,
+  { name, timeoutMs, confirm }: RemovalOptions,
   operator: ControlPlaneAdmin,
   dependencies: StepDependencies,
 ): Promise<void> {
@@ -61,6 +63,16 @@ export async function removeMachine(
     throw new ClusterError(`There is no machine ${name}: expected one of ${names}`);
   }
   if (member) await checkMajority(member, members, { ...operator, ...dependencies });
+  const warning = await describeVolumesAtRisk(name, client);
+  if (warning !== undefined) {
+    say(warning);
+    if (!(await confirm()))
+      throw new ClusterError(
+        `Nothing was changed, because ${name} has volumes. To remove it anyway, add --yes`,
+      );
+    // A member may have failed while the question was open.
+    if (member) await checkMajority(member, members, { ...operator, ...dependencies });
+  }
   if (node) {
     say(`Draining ${name}`);
     await drainNode({ name, timeoutMs }, { ...dependencies, client });

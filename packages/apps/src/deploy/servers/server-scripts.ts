@@ -185,6 +185,15 @@ export function operatorScript(words: readonly string[]): string {
   { printf '%s\\n' "$output" >&2; exit 1; }`;
 }
 
+/** The user has already agreed to the loss of its volumes. Earlier versions lack `--yes`. */
+export function removeNodeScript(name: string): string {
+  return `${COMMON}if sagong node remove --help | grep -q -e --yes; then
+${operatorScript(["node", "remove", name, "--yes"])}
+else
+${operatorScript(["node", "remove", name])}
+fi`;
+}
+
 function nodeScript(program: string, args: readonly string[]): string {
   return `${COMMON}PATH=${PROGRAM_DIR}:$PATH
 node -e ${shellQuoted(program)} ${args.map(quoteIfNeeded).join(" ")}`;

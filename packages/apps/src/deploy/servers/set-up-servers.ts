@@ -16,7 +16,7 @@ import { planSetUp, type SetUpPlan } from "./plan-set-up.js";
 import { listNodes, reachCluster, type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
 import { type ArchiveChoice, chooseArchives } from "./server-archive.js";
 import { type ServerList, withServer, writeServerList } from "./server-list.js";
-import { operatorScript } from "./server-scripts.js";
+import { removeNodeScript } from "./server-scripts.js";
 import { initMachine, joinMachine, type StartedServer } from "./start-machine.js";
 import type { Survey, SurveyContext } from "./survey-servers.js";
 import { inspectMembers, upgradeServers } from "./upgrade-servers.js";
@@ -115,9 +115,7 @@ async function removeLostServer(
   if (!node) return; // An interrupted command has removed it.
   if (node.isReady) throw new CommandError(`${name} is ready again, so it was not replaced`);
   await progress.step(`Removing ${name}`, () =>
-    cluster.ssh.runScript(`remove ${name}`, operatorScript(["node", "remove", name]), {
-      changes: true,
-    }),
+    cluster.ssh.runScript(`remove ${name}`, removeNodeScript(name), { changes: true }),
   );
 }
 

@@ -7,8 +7,8 @@ import {
   wrongPathText,
 } from "@sagong/api";
 import { savedClaimsOf } from "@sagong/api/extensions";
-import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { volumeClaimName, volumeClaimNames } from "@sagong/api/types";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { nodeNamesOfVolume, volumeClaimName, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 
@@ -24,7 +24,7 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
     const claim = facts.get(PERSISTENT_VOLUME_CLAIMS, { namespace, name: claimName });
     const { volumeName } = claim?.spec ?? {};
     const volume = volumeName ? facts.get(PERSISTENT_VOLUMES, { name: volumeName }) : undefined;
-    const [lost, ...others] = volume ? nodesOf(volume) : [];
+    const [lost, ...others] = volume ? nodeNamesOfVolume(volume) : [];
     if (lost === undefined || others.length > 0) return [];
     const isLost = facts
       .list(NODES)
@@ -66,15 +66,4 @@ function restoreHelp(pod: Pod, claimName: string): readonly string[] {
 
 function emptyVolumeHelp({ metadata: { namespace, name } }: Pod, claimName: string): string {
   return `if the files are lost, begin with an empty volume: kubectl delete pvc ${claimName} -n ${namespace} --wait=false; kubectl delete pod ${name} -n ${namespace}`;
-}
-
-/** Names of the nodes that have the volume. Empty if the volume is not tied to nodes by name. */
-function nodesOf({ spec }: PersistentVolume): readonly string[] {
-  const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  return terms.flatMap(({ matchFields = [], matchExpressions = [] }) =>
-    (matchFields.length > 0 ? matchFields : matchExpressions).flatMap(
-      ({ key, operator, values = [] }) =>
-        operator === "In" && (key === "metadata.name" || key === HOSTNAME) ? values : [],
-    ),
-  );
 }
