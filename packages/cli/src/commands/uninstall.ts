@@ -1,5 +1,5 @@
 /** `sagong uninstall`: removes a machine's service, pods, network rules and data. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { seededRandom } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
@@ -92,6 +92,13 @@ export async function uninstallCommand(
 }
 
 async function confirm(dataDir: string, { err, stdin }: Io): Promise<boolean> {
+  const volumes = [join(dataDir, "volumes"), join(dataDir, "node", "volumes")]
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) => readdirSync(folder).map((name) => `  ${join(folder, name)}\n`));
+  if (volumes.length > 0)
+    err(
+      `These volumes may have no other copy. To keep one, first move it out of ${dataDir}:\n${volumes.join("")}`,
+    );
   err(`Delete ${dataDir} with all data in it? Type yes to delete: `);
   for await (const chunk of stdin) return Buffer.from(chunk).toString("utf8").trim() === "yes";
   return false;

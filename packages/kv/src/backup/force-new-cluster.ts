@@ -57,7 +57,7 @@ export async function forceNewCluster(
     const peerUrls = identity.isSettled ? self.peerUrls : config.initialAdvertisePeerUrls;
     await recordSingleMember(disk, { ...self, peerUrls });
     logger.warn(
-      "this member is a separate cluster now; empty the folders of the other members before you start them",
+      "this member is a separate cluster now; move the folders of the other members aside before you start them",
       {
         member: idText(identity.memberId),
         others: identity.members.length - 1,

@@ -203,7 +203,7 @@ export class ContainerCluster {
     const hasVolume = await this.#hasVolume();
     if (!hasVolume && record.members !== undefined) {
       throw new ClusterError(
-        `Cannot start the cluster of ${this.#dataDir}: ${record.engine} has no volume ${record.name} with its data; to begin with an empty cluster, delete that folder`,
+        `Cannot start the cluster of ${this.#dataDir}: ${record.engine} has no volume ${record.name} with its data; to begin with an empty cluster, move that folder aside`,
       );
     }
     claimDevFolder(this.#dataDir, "volumes"); // The container mounts its own here.

@@ -31,7 +31,7 @@ export async function offerContainer(
   const command = rewriteCommandHints(`sagong dev --in ${engine ?? "docker"} --reset`, io.env);
   const how = engine === undefined ? "install Docker or Podman, and run" : "run";
   progress.say(
-    `${cannot} To begin again with an empty cluster in a container, which can, ${how}: ${command}`,
+    `${cannot} To delete all data of this cluster and begin again in a container, which can, ${how}: ${command}`,
   );
   return undefined;
 }

@@ -28,13 +28,13 @@ export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim)
   if ((options.networkKind ?? kind) !== kind) {
     throw new ClusterError(
       `Cannot start with --network ${options.networkKind} on ${dataDir}: it contains a cluster with --network ${kind}; ` +
-        "use that, choose another --data-dir, or delete the folder to create a new cluster",
+        "use that, choose another --data-dir, or move the folder aside to create a new cluster",
     );
   }
   if (record.members !== members) {
     throw new ClusterError(
       `Cannot start ${formatCount(members, "store member")} on ${dataDir}: it contains a cluster with --members ${record.members}; ` +
-        `use --members ${record.members}, choose another --data-dir, or delete the folder to create a new cluster`,
+        `use --members ${record.members}, choose another --data-dir, or move the folder aside to create a new cluster`,
     );
   }
   const lost = findMembersWithoutData(dataDir);

@@ -56,7 +56,7 @@ describe("claimDataDir()", () => {
   it("rejects a different number of members, and says what to do", async () => {
     (await claimDataDir(options(3)))();
     await expect(claimDataDir(options(1))).rejects.toThrow(
-      "it contains a cluster with --members 3; use --members 3, choose another --data-dir, or delete the folder",
+      "it contains a cluster with --members 3; use --members 3, choose another --data-dir, or move the folder aside",
     );
   });
 
@@ -87,7 +87,7 @@ describe("claimDataDir()", () => {
       rmSync(`${dataDir}/store-1`, { recursive: true });
       const sentence =
         "Cannot start the cluster: the data of store-1 in " +
-        `${dataDir} is missing: its folder was deleted or emptied; restore it, or delete ${dataDir} to create a new cluster`;
+        `${dataDir} is missing: its folder was deleted or emptied; restore it, or move ${dataDir} aside to create a new cluster`;
       await expect(claimDataDir(options(1))).rejects.toThrow(sentence);
       const refilled = { ...options(1), refillMembers: true };
       await expect(claimDataDir(refilled)).rejects.toThrow(sentence);

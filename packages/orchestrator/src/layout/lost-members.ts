@@ -101,9 +101,9 @@ export function describeLoss({ dataDir, members }: ClusterFolder, lost: readonly
   const what = `the data of ${lost.join(", ")} in ${dataDir} is missing: its folder was deleted or emptied`;
   const machine = readRecord(dataDir)?.machine?.name;
   if (machine !== undefined) {
-    return `${what}; restore it, or copy it from the other machines: run \`sagong node remove ${machine}\` on one of them, delete ${dataDir} here, and join again`;
+    return `${what}; restore it, or copy it from the other machines: run \`sagong node remove ${machine}\` on one of them, move ${dataDir} aside here, and join again. That folder may have the only copy of its volumes`;
   }
   return lost.length < members / 2
     ? `${what}; restore it, or start once with --refill-members to copy it from the other members`
-    : `${what}; restore it, or delete ${dataDir} to create a new cluster`;
+    : `${what}; restore it, or move ${dataDir} aside to create a new cluster`;
 }

@@ -25,7 +25,9 @@ export async function removeOtherMachines(
     if (name === own || labels?.[CONTROL_PLANE_LABEL] === undefined) continue;
     await deregisterMachine({ name, node }, { client, say });
     lost.add(name);
-    say(`${name} is no longer part of the cluster; it can join again with an empty folder`);
+    say(
+      `${name} is no longer part of the cluster; to let it join again, move its data folder aside`,
+    );
   }
   const left = await describeStrandedClaims(lost, client);
   if (left !== undefined) say(left);

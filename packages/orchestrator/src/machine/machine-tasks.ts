@@ -142,7 +142,7 @@ export class MachineTasks {
     const again = isControlPlane ? "join --control-plane" : "join";
     this.#remove(
       new MachineRemovedError(
-        `machine ${name} was removed from the cluster; to join again, delete ${dataDir} and run \`sagong ${again}\` with a new token`,
+        `machine ${name} was removed from the cluster; to join again, move ${dataDir} aside and run \`sagong ${again}\` with a new token. That folder may have the only copy of its volumes`,
       ),
     );
     this.#resolveChecked();

@@ -204,7 +204,7 @@ function updatedMachineRecord(
   }
   if (machine.standing !== "member") {
     throw new ClusterError(
-      `Cannot move machine ${name} from ${old} to ${address} before it has joined; delete its folder, and join again`,
+      `Cannot move machine ${name} from ${old} to ${address} before it has joined; move its folder aside, and join again`,
     );
   }
   return {
@@ -228,7 +228,7 @@ function readOpenedMachine(
   const network = recordedNetwork(dataDir);
   if (machine?.standing === "restoring") {
     throw new ClusterError(
-      `Cannot start in ${dataDir}: a restore was interrupted; repeat the command with --restore-from, or delete the folder`,
+      `Cannot start in ${dataDir}: a restore was interrupted; repeat the command with --restore-from, or move the folder aside`,
     );
   }
   if (!machine || !network || machine.standing === "joining") {

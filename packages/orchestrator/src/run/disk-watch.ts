@@ -114,7 +114,7 @@ export class DiskWatch {
     say(`The data in ${dataDir} was deleted while the cluster was running: stopping the cluster.`);
     this.#lose(
       new ClusterError(
-        `stopped because the data in ${dataDir} was deleted; restore it, or delete the whole folder and start a new cluster`,
+        `stopped because the data in ${dataDir} was deleted; restore it, or move the whole folder aside and start a new cluster`,
       ),
     );
   }

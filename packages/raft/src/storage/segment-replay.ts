@@ -87,7 +87,7 @@ export class SegmentReplay {
     }
     if (identity.format !== ENTRY_FORMAT) {
       throw new LogStorageError(
-        `Cannot open the raft log: ${path} has entries of format ${identity.format}, expected ${ENTRY_FORMAT}; it was written by another version: remove this member's data directory and let it join with an empty one, or restore it from a snapshot file`,
+        `Cannot open the raft log: ${path} has entries of format ${identity.format}, expected ${ENTRY_FORMAT}; it was written by another version: move this member's data directory aside and let it join with an empty one, or restore it from a snapshot file`,
       );
     }
   }

@@ -141,7 +141,7 @@ function findObstacles({ facts, address }: NewServer): readonly string[] {
   const used = NEEDED_PORTS.filter((port) => facts.ports.includes(port));
   if (facts.dataDir !== DATA_DIR)
     found.push(
-      `it has another service of Sagong, with data in ${facts.dataDir}; remove that with \`sagong uninstall\``,
+      `it has another service of Sagong, with data in ${facts.dataDir}; copy the data that you need, then remove both with \`sagong uninstall\``,
     );
   else if (used.length > 0)
     found.push(

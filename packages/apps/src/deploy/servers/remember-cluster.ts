@@ -13,6 +13,7 @@ import {
   type ServerList,
   writeServerList,
 } from "./server-list.js";
+import { DATA_DIR } from "./server-scripts.js";
 
 interface RememberOptions {
   readonly folder: string;
@@ -84,7 +85,7 @@ export function listWarnings(
       .filter(({ name }) => name !== undefined && !nodes.some((node) => node.name === name))
       .map(
         (server) =>
-          `${server.destination} was removed from the cluster, and leaves the list. To add it again, run \`sagong uninstall\` on it, and name it`,
+          `${server.destination} was removed from the cluster, and leaves the list. Its folder ${DATA_DIR}/node/volumes may have the only copy of volumes. To add it again, first move that folder out of ${DATA_DIR}. Then run \`sagong uninstall\` on the server, and name it`,
       ),
     ...(order === 0
       ? []

@@ -11,6 +11,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { nodeNamesOfVolume, volumeClaimName, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
+import { retainCommand } from "../storage/retain-command.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
 /** Matches the node agent's event, and captures the names of the pod's volume and the folder. */
@@ -22,7 +23,7 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
   const { namespace = "" } = pod.metadata;
   return volumeClaimNames(pod).flatMap((claimName) => {
     const claim = facts.get(PERSISTENT_VOLUME_CLAIMS, { namespace, name: claimName });
-    const { volumeName } = claim?.spec ?? {};
+    const { volumeName = "" } = claim?.spec ?? {};
     const volume = volumeName ? facts.get(PERSISTENT_VOLUMES, { name: volumeName }) : undefined;
     const [lost, ...others] = volume ? nodeNamesOfVolume(volume) : [];
     if (lost === undefined || others.length > 0) return [];
@@ -36,9 +37,10 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
       {
         field: "spec.volumeName",
         help: [
+          `keep the files, let a machine with the name ${lost} join, and copy them to ${volume?.spec?.local?.path ?? "their former path"} on it`,
           ...restoreHelp(pod, claimName),
-          `let a machine with the name ${lost} join, and copy the files to ${volume?.spec?.local?.path ?? "their former path"} on it`,
-          emptyVolumeHelp(pod, claimName),
+          // If the machine returns, it deletes the files of a released volume.
+          emptyVolumeHelp(pod, claimName, `${retainCommand(volumeName)} && `),
         ],
       },
     );
@@ -64,6 +66,10 @@ function restoreHelp(pod: Pod, claimName: string): readonly string[] {
   return [`restore the last backup: sagong backup restore ${withNamespace(claimName, pod)}`];
 }
 
-function emptyVolumeHelp({ metadata: { namespace, name } }: Pod, claimName: string): string {
-  return `if the files are lost, begin with an empty volume: kubectl delete pvc ${claimName} -n ${namespace} --wait=false; kubectl delete pod ${name} -n ${namespace}`;
+function emptyVolumeHelp(
+  { metadata: { namespace, name } }: Pod,
+  claimName: string,
+  precaution = "",
+): string {
+  return `if the files are lost, begin with an empty volume: ${precaution}kubectl delete pvc ${claimName} -n ${namespace} --wait=false; kubectl delete pod ${name} -n ${namespace}`;
 }

@@ -63,8 +63,8 @@ describe("explainPlacement()", () => {
       about: "persistentvolumeclaim/data",
       text: "has its files on the machine a, which is no longer part of the cluster",
       help: [
-        "let a machine with the name a join, and copy the files to /data/v on it",
-        "if the files are lost, begin with an empty volume: kubectl delete pvc data -n shop --wait=false; kubectl delete pod db -n shop",
+        "keep the files, let a machine with the name a join, and copy them to /data/v on it",
+        `if the files are lost, begin with an empty volume: kubectl patch persistentvolume/v -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' && kubectl delete pvc data -n shop --wait=false; kubectl delete pod db -n shop`,
       ],
     });
     const there = explainGivenPod([

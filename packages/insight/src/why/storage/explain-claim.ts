@@ -37,6 +37,7 @@ import type { Facts } from "../facts.js";
 import { findDeletionRequest } from "../broken-reference.js";
 import { agoText } from "../moment-text.js";
 import { transientFor } from "../unobserved-change.js";
+import { retainCommand } from "./retain-command.js";
 
 /** The time that a working provisioner may need for a volume. */
 const PROVISIONING_MS = 60_000;
@@ -111,14 +112,13 @@ function deletedClaimHelp(
   users: readonly string[],
 ): readonly string[] {
   const end = `kubectl delete ${withNamespace(users.join(" "), claim)}`;
-  const name = claim.spec?.volumeName;
+  const name = claim.spec?.volumeName ?? "";
   const volume = name ? facts.find(PERSISTENT_VOLUMES, { name }) : "absent";
   if (volume === "absent") return [end];
   // A volume that the user may not read may be deleted, too.
   if (volume && volume.spec?.persistentVolumeReclaimPolicy !== "Delete") return [end];
-  const patch = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
   return [
-    `to keep the data, first: kubectl patch persistentvolume/${name} -p '${patch}'`,
+    `to keep the data, first: ${retainCommand(name)}`,
     `then, or if nobody needs the data: ${end}`,
   ];
 }
