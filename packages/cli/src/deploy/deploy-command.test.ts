@@ -28,7 +28,8 @@ it.each([
   ["logs -f web", "logs"],
   ["run web migrate --yes", "run"],
   ["logs --yes", undefined],
-  ["run b -y", undefined],
+  ["run b -y", "run"],
+  ["restart web --yes", "restart"],
   ["root@a status", undefined],
 ])("findVerb() finds in %s the verb %s", (line, verb) => {
   expect(findVerb(line.split(" "), [])?.verb).toBe(verb);
@@ -36,6 +37,8 @@ it.each([
 
 it.each([
   ["scale web=two", '"web=two": expected SERVICE=COPIES'],
+  ["scale web=two --yes", '"web=two": expected SERVICE=COPIES'],
+  ["-y scale web=two", '"web=two": expected SERVICE=COPIES'],
   ["stop", "missing required argument"],
   ["--environment ../a ps", "Expected up to 20 lower-case letters"],
   ["logs -n x", "Expected a number of lines"],

@@ -71,7 +71,7 @@ export const deployCommand: Command = async (args, io) => {
       throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);
     const [first = ""] = servers;
     if (Object.hasOwn(VERB_SUMMARIES, first) && flags.yes)
-      context.progress.say(`With --yes, "${first}" is a server. For the command, omit --yes.`);
+      context.progress.say(`"${first}" is taken as the name of a server, not as a command.`);
     return deployProject(servers, flags, context);
   });
 };

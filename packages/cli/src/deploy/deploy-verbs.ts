@@ -18,7 +18,7 @@ import { containersText, type ListOptions } from "@sagong/apps/dev";
 import { TIMEOUT_MS } from "@sagong/apps/project";
 import { type Command, EXIT_OK, type Io, styleOf } from "@sagong/base/terminal";
 import { CommandError, type ConnectionFlags, withSignal } from "@sagong/client/session";
-import type { Command as Program } from "commander";
+import { Option, type Command as Program } from "commander";
 import { createProgram, parseDurationFlag } from "../command-line.js";
 import { execVerb } from "../dev/verbs/exec.js";
 import { logsVerb } from "../dev/verbs/logs.js";
@@ -62,7 +62,7 @@ export const DEPLOY_VERBS: Readonly<Record<string, Command>> = {
 
 const DEPLOYED: VerbPlace<ReleasedProject> = {
   command: "sagong deploy",
-  addFlags: addDeployedProjectFlags,
+  addFlags: addVerbFlags,
   open: (program, { io }, work) =>
     connect(program, io, async ({ session }) =>
       work(await readReleasedProject(withSignal(session, io.signal))),
@@ -70,7 +70,7 @@ const DEPLOYED: VerbPlace<ReleasedProject> = {
 };
 
 function psVerb(args: readonly string[], io: Io): Promise<number> {
-  const program = addDeployedProjectFlags(createPsProgram("sagong deploy ps", io));
+  const program = addVerbFlags(createPsProgram("sagong deploy ps", io));
   return parseAndRun({ program, args, io }, (context) =>
     DEPLOYED.open(program, context, async (project) => {
       const options = { ...program.opts<ListOptions>(), isDeployed: true };
@@ -87,7 +87,7 @@ function runVerb(args: readonly string[], io: Io): Promise<number> {
     )
     .option("--rm", "has no effect: the container is always removed")
     .option("--no-deps", "has no effect: dependencies are never started");
-  return parseAndRun({ program: addDeployedProjectFlags(program, "-p"), args, io }, () => {
+  return parseAndRun({ program: addVerbFlags(program, "-p"), args, io }, () => {
     const run = oneOffRunOf(program, io);
     return connect(program, io, ({ session }) => runReleased(session, run));
   });
@@ -104,7 +104,7 @@ function controlVerb(verb: ControlRequest["verb"], words: string, about: string)
         parseDurationFlag,
         TIMEOUT_MS,
       );
-    addDeployedProjectFlags(program);
+    addVerbFlags(program);
     return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
       const services = program.args;
       const request =
@@ -138,7 +138,7 @@ function reportVerb<F>(
     program,
     options.filter(({ short }) => short !== "-f"),
   );
-  return parseAndRun({ program: addDeployedProjectFlags(program), args, io }, async () => {
+  return parseAndRun({ program: addVerbFlags(program), args, io }, async () => {
     const flags = program.opts<F & ConnectionFlags>();
     command.check?.(program.args, flags);
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
@@ -155,7 +155,7 @@ function reportVerb<F>(
 }
 
 function tunnelVerb(args: readonly string[], io: Io): Promise<number> {
-  const program = addDeployedProjectFlags(createProgram("sagong deploy tunnel", io)).description(
+  const program = addVerbFlags(createProgram("sagong deploy tunnel", io)).description(
     "Open an ssh tunnel to the servers' API for kubectl or helm, until Ctrl-C.",
   );
   return parseAndRun({ program, args, io }, async () => {
@@ -170,4 +170,9 @@ async function connect<T>(
   work: (target: Target) => Promise<T>,
 ): Promise<T> {
   return withTarget(await knownTarget(program.opts<DeployedProjectFlags>(), io), io, work);
+}
+
+/** No verb asks a question. Scripts add `--yes` to every `sagong deploy`, so it is accepted. */
+function addVerbFlags(...args: Parameters<typeof addDeployedProjectFlags>): Program {
+  return addDeployedProjectFlags(...args).addOption(new Option("-y, --yes").hideHelp());
 }

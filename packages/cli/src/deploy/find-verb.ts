@@ -25,20 +25,19 @@ export function findVerb(
   args: readonly string[],
   options: readonly Option[],
 ): ReturnType<typeof splitVerb> {
-  const split = splitVerb(args, { verbs: Object.keys(VERB_SUMMARIES), options }, isServer);
-  const yesAt = split?.args.findIndex((word) => word === "--yes" || word === "-y") ?? -1;
-  if (!split || yesAt < 0) return split;
-  // After a service and a program, the flag belongs to that program.
-  const before = split.args.slice(0, yesAt).filter((word) => !word.startsWith("-"));
-  return ["exec", "run"].includes(split.verb) && before.length > 1 ? split : undefined;
+  const servers = rememberedServers();
+  const verbs = Object.keys(VERB_SUMMARIES);
+  const split = splitVerb(args, { verbs, options }, (word) => servers.includes(word));
+  const isFirstServer = servers.length === 0 && /^(?:--yes|-y)$/.test(split?.args.join(" ") ?? "");
+  return isFirstServer ? undefined : split;
 }
 
-function isServer(word: string): boolean {
+function rememberedServers(): readonly string[] {
   try {
     const { servers } = readServerList(dirname(defaultDataDir(".")));
-    return servers.some(({ destination }) => destination === word);
+    return servers.map(({ destination }) => destination);
   } catch (error) {
-    if (error instanceof CommandError) return false; // The verb reports a damaged list.
+    if (error instanceof CommandError) return []; // The verb reports a damaged list.
     throw error;
   }
 }
