@@ -27,6 +27,7 @@ import { collectCommaSeparated, option, switchOption } from "../session/kubectl-
 import { valuesOption } from "../option-description.js";
 import { parseTargets, type Target } from "../session/resource-arguments.js";
 import { clusterFlagsText, objectCommand } from "../session/session.js";
+import { includeObjectFor, warnOfRows } from "./warn-without-container.js";
 import { watchTarget } from "./watch-target.js";
 
 export interface GetFlags extends FileFlags, Partial<ConnectionFlags> {
@@ -163,11 +164,13 @@ class GetCommand {
 
   async #printTables(targets: readonly NamespacedTarget[], errors: unknown[]): Promise<void> {
     const found: GetResult[] = [];
-    const includeObject = this.#sortBy ? ("Object" as const) : undefined;
     for (const target of targets) {
       await this.#runCollectingError(errors, async () => {
         const tables: Table[] = [];
         const { name } = target;
+        const includeObject = this.#sortBy
+          ? ("Object" as const)
+          : includeObjectFor(target.resource);
         const call = { ...this.#listCallOf(target), name, includeObject };
         for await (const table of this.#session.calls.tables(target.resource, call)) {
           tables.push(table);
@@ -179,6 +182,8 @@ class GetCommand {
     const texts = groupByResource(found).map((group) => this.#tableText(group, withKind));
     const text = texts.filter((one) => one !== "").join("\n");
     this.#session.io.out(text);
+    const rows = found.flatMap(({ tables }) => tables.flatMap((table) => table.rows));
+    warnOfRows(this.#session, rows);
     if (text === "" && errors.length === 0 && !this.#flags.ignoreNotFound)
       this.#reportEmpty(targets);
     else if (this.#session.io.isTerminal && this.#flags.at === undefined) this.#suggestWhy(found);

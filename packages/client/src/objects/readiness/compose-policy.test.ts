@@ -106,3 +106,8 @@ it("createStabilityCheck() requires a quarter of the time since the pod appeared
   clock.advance(1);
   expect(hasSettled(running)).toBe(true);
 });
+
+it("fails at once if the node could only run the service as a forbidden host process", () => {
+  const refused = podOf("db", { state: { waiting: { reason: "HostProcessForbidden" } } });
+  expect(judge(refused)).toBe("FAILS: cannot start: db HostProcessForbidden");
+});

@@ -1,5 +1,5 @@
 /** Decides whether the start of a compose service has succeeded or failed. Pure. */
-import { isStopRequested, serviceState } from "@sagong/api/extensions";
+import { HOST_PROCESS_FORBIDDEN, isStopRequested, serviceState } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Observation, Verdict } from "./verdict.js";
@@ -38,13 +38,22 @@ function judgePod(pod: Pod, seen: Observation, policy: ComposePolicy): Verdict {
   if (isStopRequested(pod)) return { kind: "ready", cause: { kind: "stopped" } };
   const isJob = seen.resource.resource === "jobs";
   const cause = serviceState(pod, policy.all);
-  const { state, image = "", restartCount = 0 } = pod.status?.containerStatuses?.[0] ?? {};
+  const {
+    name = "",
+    state,
+    image = "",
+    restartCount = 0,
+  } = pod.status?.containerStatuses?.[0] ?? {};
   switch (cause.kind) {
     case "waiting":
       return STARTING;
     case "blocked":
       return { kind: "failed", cause };
     case "starting":
+      if (state?.waiting?.reason === HOST_PROCESS_FORBIDDEN) {
+        const { reason } = state.waiting;
+        return { kind: "failed", cause: { kind: "stuck", container: name, reason } };
+      }
       if (!WITHOUT_IMAGE.includes(state?.waiting?.reason ?? "")) return STARTING;
       return { kind: "failed", cause: { kind: "no-image", image } };
     case "running":

@@ -1,11 +1,17 @@
 /** Advice for pods that are not allowed to run as host processes. Pure. */
 import { NODES } from "@sagong/api";
-import { HOST_PROCESS_FORBIDDEN, isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
+import {
+  HOST_PROCESS_FORBIDDEN,
+  isHostImage,
+  PROCESS_HANDLER,
+  requiresContainer,
+} from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../facts.js";
 
 /** Advice for a container that waits with the reason HostProcessForbidden. */
-export function hostProcessHelp(facts: Facts, { spec }: Pod): readonly string[] {
+export function hostProcessHelp(facts: Facts, pod: Pod): readonly string[] {
+  const { spec } = pod;
   const name = spec?.nodeName ?? "";
   const version = facts.get(NODES, { name })?.status?.nodeInfo?.containerRuntimeVersion;
   const hasHostImage = spec?.containers.some(({ image = "" }) => isHostImage(image));
@@ -20,7 +26,9 @@ export function hostProcessHelp(facts: Facts, { spec }: Pod): readonly string[] 
   ];
   return [
     ...(steps.length > 0 ? steps : ["delete the pod: a new one runs from its images"]),
-    "or use a namespace and a node that allow host processes",
+    requiresContainer(pod)
+      ? "or, to run the command on the machine without a container, set the image to host"
+      : "or use a namespace and a node that allow host processes",
   ];
 }
 

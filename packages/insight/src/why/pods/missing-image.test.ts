@@ -6,7 +6,8 @@ import { object } from "../testing/given-objects.js";
 import { explainFirstObject, explainGivenPod } from "../testing/why-of.js";
 
 const owner = { apiVersion: "apps/v1", name: "shop", uid: "uid-of-shop", controller: true };
-const LOST = "runs as a process of its machine, because its image is not available: shop:2";
+const LOST =
+  "has no container: it runs as a process of its machine, because its image is not available: shop:2";
 
 function node(containerRuntimeVersion = "runc://1.1.5"): KubeObject {
   const status = {
@@ -56,18 +57,23 @@ describe("withMissingImages()", () => {
       about: "pod/web",
       isWell: true,
       text: "is ready",
-      causes: [{ about: "pod/web", isWell: true, text: LOST }],
+      causes: [{ about: "pod/web", isWell: true, isDoubt: true, text: LOST }],
     });
     const [several] =
       explainGivenPod([pod("web", { images: ["host", "a", "b"] }), node()]).causes ?? [];
     expect(several?.text).toContain("because one of its images is not available: a, b");
   });
 
+  it("says so on a node that runs all pods as processes", () => {
+    const text = "has no container: it runs as a process of its machine, not from shop:2";
+    const { causes } = explainGivenPod([pod("web"), node("process://v24.0.0")]);
+    expect(causes).toEqual([{ about: "pod/web", isWell: true, text }]);
+  });
+
   it.each([
     ["runs from its image", pod("web", { scheme: "oci" }), node()],
     ["has the image host", pod("web", { images: ["host"] }), node()],
     ["has a RuntimeClass", pod("web", { spec: { runtimeClassName: "process" } }), node()],
-    ["is on a node without images", pod("web"), node("process://v24.0.0")],
   ])("says nothing about a pod that %s", (_, one, on) => {
     expect(explainGivenPod([one, on, object(RUNTIME_CLASSES, "process")])).toEqual({
       about: "pod/web",
@@ -79,7 +85,9 @@ describe("withMissingImages()", () => {
   it("lists the affected pods of a workload even if all of them are ready", () => {
     const metadata = { name: "shop", namespace: "default", uid: owner.uid };
     const pods = [pod("shop-1"), pod("shop-2"), node()];
-    const causes = [{ about: "pod/shop-1", alike: ["pod/shop-2"], isWell: true, text: LOST }];
+    const causes = [
+      { about: "pod/shop-1", alike: ["pod/shop-2"], isWell: true, isDoubt: true, text: LOST },
+    ];
     const set = { apiVersion: "apps/v1", kind: "ReplicaSet", metadata, spec: { replicas: 2 } };
     expect(explainFirstObject(REPLICA_SETS, { objects: [set, ...pods] })).toEqual({
       about: "replicaset/shop",

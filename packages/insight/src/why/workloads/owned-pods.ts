@@ -194,16 +194,17 @@ export function explainReadyWorkload(
   const remarks = pods
     .slice(0, 1)
     .flatMap((pod) => [...explainNextStart(facts, pod), ...explainStaleAddresses(facts, pod)]);
+  const healthy = withMissingImages(facts, healthyAnswer(about, text), pods);
   return (
     combineProblems(about, problems) ??
-    withCauses(withMissingImages(facts, healthyAnswer(about, text), pods), [
+    withCauses(healthy, [
       ...own,
       ...remarks.filter(({ isWell }) => isWell),
       ...findDoubts(
         sampleReadyPods(facts, pods)
           .slice(0, 1)
           .map((pod) => explainPod(facts, pod)),
-      ),
+      ).filter((doubt) => !healthy.causes?.some((known) => known.text === doubt.text)),
     ])
   );
 }

@@ -27,6 +27,9 @@ export async function readNodeFacts(
     cpus: availableParallelism(),
     memoryBytes: totalmem(),
     ephemeralStorageBytes: disk.blocks * disk.bsize,
+    hasProcessFallback:
+      options.hostProcesses !== "never" &&
+      (!runtime.features.unpacksImages || runtime.fallbackHandler !== undefined),
     system: {
       machineId,
       systemUuid: readLine("/sys/class/dmi/id/product_uuid") ?? machineId,

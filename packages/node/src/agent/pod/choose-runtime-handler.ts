@@ -3,13 +3,14 @@
  *
  * 1. The pod's RuntimeClass names the runtime.
  * 2. A pod whose images are all called `host` runs as host processes.
- * 3. On a node that runs images first, all other pods run from their images. If an image is not
+ * 3. A Compose service runs from its image, without a fallback.
+ * 4. On a node that runs images first, all other pods run from their images. If an image is not
  *    available, a pod whose containers all name programs of the machine can use the fallback.
- * 4. On a node that runs host processes first, pods with a container that names no program of the
+ * 5. On a node that runs host processes first, pods with a container that names no program of the
  *    machine run from their images. All others are host processes.
  */
 import { join } from "node:path";
-import { isHostImage } from "@sagong/api/extensions";
+import { isHostImage, requiresContainer } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
@@ -32,9 +33,12 @@ export interface HandlerChoice {
 }
 
 /** Applies the rules at the top of this file. Pure. */
-export function chooseRuntimeHandler({ spec }: Pod, question: HandlerChoiceInput): HandlerChoice {
+export function chooseRuntimeHandler(pod: Pod, question: HandlerChoiceInput): HandlerChoice {
   const { runtime, ofClass, isProgram } = question;
   if (ofClass) return { handler: ofClass };
+  if (requiresContainer(pod))
+    return { handler: runtime.features.unpacksImages ? undefined : imageHandlerOf(runtime) };
+  const { spec } = pod;
   const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
   const handlers = [...(runtime.handlers ?? [])];
   if (!runtime.features.unpacksImages) {

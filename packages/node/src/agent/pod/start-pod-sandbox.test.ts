@@ -150,6 +150,17 @@ describe("startPodSandbox() when images are preferred", () => {
     ]);
   });
 
+  it("chooses images for a Compose service, whichever runtime the node prefers", async () => {
+    const annotations = { "sagong.dev/revision": "1" };
+    const service = { ...pod, metadata: { ...pod.metadata, annotations } };
+    const waiting = await startSandbox({ hasOwnNames: true }, { ...more(), pod: service });
+    expect(waiting).toMatchObject({ made: [{ runtimeHandler: undefined }], events: [] });
+    const oci = { features: { ...processes.features, unpacksImages: true } };
+    const node = { pod: service, handlers: new Map([["oci", oci]]) };
+    const { made } = await startSandbox({ unpacksImages: false }, node);
+    expect(made).toMatchObject([{ runtimeHandler: "oci" }]);
+  });
+
   it("waits for the image if host processes are forbidden, and reports it", async () => {
     const verdict = { kind: "forbidden", message: "No" } as const;
     const { made, events } = await startSandbox({ hasOwnNames: true }, { ...more(), verdict });
