@@ -163,6 +163,21 @@ describe("tidy", () => {
     }
   });
 
+  it("one file reads the mount table, and code near mounts removes folders with removeTree()", () => {
+    const readers = sources.filter((path) =>
+      /mountinfo["`]|\/proc\/(?:self\/)?mounts/.test(read(path)),
+    );
+    expect(readers).toEqual(["packages/base/src/real/mount-table.ts"]);
+    const nearMounts = /^packages\/(?:node|orchestrator|apps\/src\/(?:dev|doctor))\//;
+    const recursive = /\brm(?:Sync)?\([^;]*recursive|\brm -r|"rm", \[?"-r/;
+    expect(sources.filter((path) => nearMounts.test(path) && recursive.test(read(path)))).toEqual([
+      "packages/node/src/agent/runtime/oci/volumes/fill-volume.ts", // Calls checkNoMounts().
+      "packages/node/src/images/unpack/unpack-layer.ts", // Removes files that it has just unpacked.
+      "packages/orchestrator/src/in-container/node-image.ts", // A line of a Dockerfile.
+      "packages/orchestrator/src/layout/remove-folder.ts", // Calls checkNoMounts().
+    ]);
+  });
+
   it("commands print only through Io", () => {
     const direct = /\bprocess\.std(?:out|err)\b|\bconsole\.(?:log|info|warn|error)\(|"inherit"/;
     const users = sources.filter((path) => COMMAND_CODE.test(path) && direct.test(read(path)));

@@ -6,7 +6,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { readCommandLine } from "../lib/command-line.mjs";
@@ -127,5 +127,6 @@ async function showChurn(mode) {
 
 async function cleanUp() {
   await bench.stop();
-  rmSync(folder, { recursive: true, force: true });
+  const { removeTreeSync } = await import("@sagong/base/real");
+  removeTreeSync(folder);
 }

@@ -5,7 +5,7 @@
  * speed of image pulls from a registry on this machine. It uses its own containerd in temporary
  * namespaces.
  */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { quantile } from "./shared/statistics.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
@@ -55,7 +55,8 @@ try {
   report(/** @type {PodResults} */ (JSON.parse(readFileSync(`${folder}/results.json`, "utf8"))));
 } finally {
   await containerd.close();
-  rmSync(folder, { recursive: true, force: true });
+  const { removeTreeSync } = await import("@sagong/base/real");
+  removeTreeSync(folder);
 }
 
 /** @param {PodResults} results */

@@ -7,7 +7,7 @@
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { median } from "./shared/statistics.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
@@ -33,7 +33,7 @@ run(["scripts/build/bundle.mjs"]); // Builds the package as programs import it.
 // Imported after the build, which creates these modules.
 const { connectWithKubeconfig } = await import("@sagong/client");
 const { NODES, PODS } = await import("@sagong/api");
-const { realClock } = await import("@sagong/base/real");
+const { realClock, removeTreeSync } = await import("@sagong/base/real");
 
 const MEBIBYTE = 1024 * 1024;
 const POLL_MS = 10;
@@ -157,7 +157,7 @@ async function start(single, idleMs = flags.idle * 1_000) {
   } finally {
     child.kill("SIGINT");
     await exited;
-    rmSync(dataDir, { recursive: true, force: true });
+    removeTreeSync(dataDir);
   }
 }
 

@@ -1,6 +1,6 @@
 // @ts-check
 /** A cluster with real containers, three apps and two incidents, in a network of its own. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { writeShellRoot } from "../../packages/node/dist/agent/runtime/oci/testing/shell-image.js";
 import { LocalCluster } from "../../test/dist/support/local-cluster.js";
@@ -88,7 +88,8 @@ export class DemoCluster {
   async stop() {
     await this.#cluster.stop();
     await this.machine.close();
-    rmSync(this.folder, { recursive: true, force: true });
+    const { removeTreeSync } = await import("@sagong/base/real");
+    removeTreeSync(this.folder);
   }
 
   async #buildImages() {

@@ -5,7 +5,7 @@
  * controller or node runs. The servers have a network of their own, because they call webhooks.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -68,7 +68,8 @@ try {
   for (const path of words) if (!(await compareProject(resolve(path)))) failed++;
 } finally {
   await Promise.all([theirs.stop("SIGKILL"), etcd.stop("SIGKILL"), around.stop()]);
-  rmSync(folder, { recursive: true, force: true });
+  const { removeTreeSync } = await import("@sagong/base/real");
+  removeTreeSync(folder);
 }
 console.log(`${words.length} projects: ${failed} failed`);
 process.exit(failed === 0 ? 0 : 1);

@@ -5,7 +5,7 @@
  * runs. The script starts its own servers on free loopback ports.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, resolve } from "node:path";
 import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
@@ -56,7 +56,8 @@ try {
   for (const path of projects) await importProject(path);
   await checkWithServers(binary);
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  const { removeTreeSync } = await import("@sagong/base/real");
+  removeTreeSync(folder);
 }
 console.log(
   `${projects.length} projects with ${printed.length} objects: ${failed.size} failed, ${warned} have warnings`,

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { checkNoMounts } from "@sagong/base/real";
 import { writeShellRoot } from "@sagong/node/testing";
 import { Machine } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
@@ -97,6 +98,9 @@ export class TestComputer {
   async close(): Promise<void> {
     await this.#machine.close();
     if (this.#user) this.#user.remove();
-    else rmSync(this.home, { recursive: true, maxRetries: 5 });
+    else {
+      checkNoMounts(this.home);
+      rmSync(this.home, { recursive: true, maxRetries: 5 });
+    }
   }
 }

@@ -8,11 +8,11 @@ import {
   mkdtempSync,
   readFileSync,
   readdirSync,
-  rmSync,
   symlinkSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { REPEATS_ALL } from "../support/repetitions.js";
@@ -64,7 +64,7 @@ describe.skipIf(found.length === 0)("scenarios", () => {
   beforeAll(() => cluster.start());
   afterAll(async () => {
     await cluster.stop();
-    rmSync(root, { recursive: true, force: true });
+    removeTreeSync(root);
   });
 
   describe.each(found.filter(([name]) => filesFor(name).length > 0))("%s", (name, path) => {

@@ -1,8 +1,9 @@
 /** `sagong start --single`: the same cluster in one process, with the same flags. */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
@@ -103,7 +104,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
       const shell = await run("sh", ["-c", script], { cwd: home, env });
       expect(shell.stdout).toBe("b\nnode/node-1\nnode/node-2\n");
     } finally {
-      rmSync(home, { recursive: true, force: true });
+      removeTreeSync(home);
     }
   });
 
@@ -141,7 +142,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
       expect(await readGreeting()).toBe("hello");
       await waitForRunningPods();
     } finally {
-      rmSync(home, { recursive: true, force: true });
+      removeTreeSync(home);
     }
   }, 600_000);
 

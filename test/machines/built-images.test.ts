@@ -1,8 +1,9 @@
 /** Builds images from a Dockerfile with `sagong image build`, and runs them in a test cluster. */
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it, onTestFinished } from "vitest";
@@ -25,7 +26,7 @@ it.skipIf(!canRun)(
   "a pod of startCluster({ containers: 'images' }) runs a built image",
   async () => {
     const dir = mkdtempSync(join(tmpdir(), "sagong-built-images-"));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    onTestFinished(() => removeTreeSync(dir));
     writeShellRoot(join(dir, "context/root"));
     writeFileSync(join(dir, "context/greeting"), "hello\n");
     writeFileSync(join(dir, "context/Dockerfile"), DOCKERFILE);
@@ -53,7 +54,7 @@ it.skipIf(!canRun)(
 
 it.skipIf(!canRun || !hasMachines())("buildah resolves FROM golang to docker.io", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-short-names-"));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  onTestFinished(() => removeTreeSync(dir));
   const machine = await Machine.open("builder");
   onTestFinished(() => machine.close());
   const sagong = `${process.execPath} ${SAGONG}`;

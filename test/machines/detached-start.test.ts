@@ -1,8 +1,9 @@
 /** `sagong start --detach`, `sagong wait --for=cluster` and `sagong stop`, as a script uses them. */
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { listProcesses } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
@@ -21,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await sagong("stop");
-  rmSync(folder, { recursive: true });
+  removeTreeSync(folder);
 });
 
 it("a detached cluster runs until sagong stop, and is not started twice", async () => {
@@ -73,7 +74,7 @@ it("a backup restores a lost folder as a new cluster, whose pods can resolve ser
       .stdout;
   const dns = await addressOf("kube-dns");
   await sagong("stop");
-  rmSync(`${folder}/.sagong`, { recursive: true });
+  removeTreeSync(`${folder}/.sagong`);
   const restart = [...START, `--port-offset=${PORT_OFFSET + 20}`, "--restore-from=backup.db"];
   expect(await sagong(...restart)).toMatchObject({ code: 0 });
   expect(await sagong("get", "configmap", "kept", "-o=name")).toMatchObject({ code: 0 });

@@ -4,10 +4,11 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -95,7 +96,7 @@ services:
     await run(process.execPath, [SAGONG, "stop"], { cwd: app, env });
     for (const service of ["web", "api", "worker", "broken"])
       await run(process.execPath, [SAGONG, "image", "rm", `shop-${service}`], { env });
-    rmSync(dir, { recursive: true });
+    removeTreeSync(dir);
   }, LIMIT_MS);
 
   it("prints each service's address, and merges the services' logs into one stream", async () => {
@@ -140,7 +141,7 @@ services:
       expect(await answer(webPort, "/news/a.txt")).toBe("yes");
     });
     expect((await fetch(`http://localhost:${webPort}/drafts/a.txt`)).status).toBe(404);
-    rmSync(join(site, "news"), { recursive: true });
+    removeTreeSync(join(site, "news"));
     await retryUntil("the folder is gone", LIMIT_MS, async () => {
       expect((await fetch(`http://localhost:${webPort}/news/a.txt`)).status).toBe(404);
     });
@@ -194,5 +195,15 @@ services:
     const tested = await finish("--reset", "--test", test);
     expect(tested).toMatchObject({ code: 7, stdout: "second" });
     expect(listProcesses().filter(({ command }) => command.includes(dir))).toEqual([]);
+  });
+
+  it("fails if a service's registry does not answer, although this machine has its command", async () => {
+    const [closedPort] = await freePorts(1);
+    const image = `127.0.0.1:${closedPort}/app:1`;
+    const services = { app: { image, command: ["sleep", "600"] } };
+    write("compose.yaml", JSON.stringify({ services }));
+    const { code, stderr } = await finish("--test", "true");
+    expect(stderr).toContain(`app cannot start without its image ${image}`);
+    expect(code).toBe(1);
   });
 });

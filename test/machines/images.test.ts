@@ -2,9 +2,10 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { SAGONG } from "../support/sagong-program.js";
@@ -35,7 +36,7 @@ beforeAll(async () => {
 afterAll(async () => {
   registry.kill();
   await ended;
-  rmSync(dir, { recursive: true, force: true });
+  removeTreeSync(dir);
 });
 
 /** Runs an image command with its own store, like a separate machine. */

@@ -4,9 +4,10 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { hasMachines } from "../support/machines.js";
@@ -51,7 +52,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
   }, LIMIT_MS);
   afterAll(async () => {
     await podman?.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   }, LIMIT_MS);
 
   it("sagong start exposes the store and the API to the host, until Ctrl-C", async () => {

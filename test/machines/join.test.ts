@@ -5,8 +5,9 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool, type Outcome } from "../support/tools.js";
@@ -73,7 +74,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
   afterAll(async () => {
     for (const child of daemons.toReversed()) await stop(child);
     await lan.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   });
 
   it("adds a node whose pods every machine can reach through a service", async () => {

@@ -3,9 +3,10 @@
  * write. Then components change their version, so that each version runs on the API servers of
  * the other one.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { connectCluster } from "@sagong/orchestrator/client";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
@@ -33,7 +34,7 @@ describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
     afterEach(async () => {
       for (const machine of machines) await machine.close();
       await store?.end("SIGTERM");
-      rmSync(dir, { recursive: true, force: true });
+      removeTreeSync(dir);
     });
 
     it.skipIf(release === "")(

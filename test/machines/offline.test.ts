@@ -2,9 +2,10 @@
  * Tests an offline machine, where packets to other machines get no answer. Pods run from images
  * that are already present. If an image is missing, the pod's command runs as a host process.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -42,7 +43,7 @@ describe.skipIf(
     const root = mkdtempSync(join(tmpdir(), "sagong-shell-"));
     writeShellRoot(root);
     await network.run(process.execPath, SAGONG, "image", "build-from-folder", root, IMAGE);
-    rmSync(root, { recursive: true });
+    removeTreeSync(root);
     const [program, ...words] = [...network.entrance, process.execPath, SAGONG];
     const command = [program, ...words] as const;
     const place = { command, cwd: process.cwd(), env: {}, isGroup: false };

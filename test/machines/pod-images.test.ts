@@ -4,9 +4,10 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
@@ -75,7 +76,7 @@ while :; do sleep 0.1; done
     for (const one of [image, echo]) if (one !== "") await sagong("image", "rm", one);
     registry.kill();
     await registryEnded;
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   }, LIMIT_MS);
 
   it("kubectl run starts the image's command as its user, isolated from the machine", async () => {

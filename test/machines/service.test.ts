@@ -3,8 +3,9 @@
  * here: the test starts the command of the unit itself. The machine is a network and mount namespace.
  */
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
@@ -35,7 +36,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong init --service"
   });
   afterAll(async () => {
     await lan.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   });
 
   const sagong = (words: string): Promise<string> =>

@@ -5,10 +5,11 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
+import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
 import { hasMachines } from "../support/machines.js";
@@ -61,7 +62,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
 
   /** Installs the current version on a machine. Its processes have the title `version`. */
   function install(machine: string, version: string): void {
-    rmSync(`${dir}/${machine}`, { recursive: true, force: true });
+    removeTreeSync(`${dir}/${machine}`);
     mkdirSync(`${dir}/${machine}`);
     const main = `${repositoryRoot()}/packages/cli/bin/sagong.mjs`;
     const program = `process.title = ${JSON.stringify(version)};\nawait import(${JSON.stringify(main)});\n`;
@@ -81,7 +82,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
   }, TEST_MS);
   afterAll(async () => {
     await plane.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   }, TEST_MS);
 
   /** Titles of all processes of a machine. */

@@ -2,9 +2,10 @@
  * An ordinary user runs pods with container images. The node is in a user namespace, everything
  * else is as usual.
  */
-import { chownSync, mkdtempSync, rmSync } from "node:fs";
+import { chownSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
@@ -45,7 +46,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     const [command, ...words] = program;
     const build = ["image", "build-from-folder", root, "shell:1", "--cmd", "sleep 1000"];
     const { code, stderr } = await run(command, [...words, ...build], { env: { HOME: home } });
-    rmSync(root, { recursive: true });
+    removeTreeSync(root);
     if (code !== 0) throw new Error(stderr);
     await cluster.start();
   }, LIMIT_MS);
@@ -53,7 +54,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
   afterAll(async () => {
     await cluster.stop();
     checkout.remove();
-    rmSync(home, { recursive: true, force: true });
+    removeTreeSync(home);
   }, LIMIT_MS);
 
   it("start reports what is missing for image support, and a pod runs from its image", async () => {

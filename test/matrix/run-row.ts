@@ -1,6 +1,7 @@
 /** Runs the scenario on a machine that is made of namespaces. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { removeTreeSync } from "@sagong/base/real";
 import { Machine } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
 import { openExternalNetwork, OUTSIDE_ADDRESS } from "./outside.js";
@@ -15,7 +16,7 @@ export async function runRow(
   report: (step: string) => void = () => {},
 ): Promise<void> {
   const folder = mkdtempSync(`${tmpdir()}/sagong-row-`);
-  const endings: (() => unknown)[] = [() => rmSync(folder, { recursive: true })];
+  const endings: (() => unknown)[] = [() => removeTreeSync(folder)];
   try {
     const machine = await Machine.open("laptop", { hasOwnProcesses: true });
     endings.push(() => machine.close());

@@ -1,9 +1,9 @@
 /** The table of `--firewall` in the real kernel, with a stranger and a node on the machine's link. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { NODES } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { Nftables } from "@sagong/network/nftables";
 import { Firewall, FIREWALL_ALLOW } from "@sagong/orchestrator/parts";
@@ -49,7 +49,7 @@ it.skipIf(!hasMachines())(
     echo 0 | tee icmp_ratelimit conf/*/send_redirects && ip route add 10.244.1.0/24 via 10.40.0.2 && nft '${PROXY}'`);
     await stranger.runOrThrow("ip route add default via 10.40.0.1");
     const dataDir = mkdtempSync(`${tmpdir()}/sagong-closed-`);
-    onTestFinished(() => rmSync(dataDir, { recursive: true }));
+    onTestFinished(() => removeTreeSync(dataDir));
     const cluster = await openMemoryCluster({ clock: realClock() });
     onTestFinished(() => cluster.close());
     const { client } = cluster;

@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
@@ -177,7 +177,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       await once(child, "exit");
     }
     await lan.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   });
 
   it("have an address in each IP family, which pods on both machines can see", async () => {

@@ -6,10 +6,10 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
@@ -127,7 +127,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
   afterAll(async () => {
     await stopAll();
     await lan.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   });
 
   it.runIf(mode === "nftables")(

@@ -4,9 +4,9 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
@@ -139,7 +139,7 @@ describe.skipIf(!hasMachines() || !kubectlPath || !findTool("wg"))("tunnels betw
   afterAll(async () => {
     for (const name of [...daemons.keys()].toReversed()) await stop(name, "SIGTERM");
     await lan.close();
-    rmSync(dir, { recursive: true, force: true });
+    removeTreeSync(dir);
   });
 
   it("connect pods by default", expectAllPaths);

@@ -20,6 +20,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeUtf8, encodeUtf8, hasCode, prefixEnd } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import {
   AlarmRequest,
   AlarmType,
@@ -58,7 +59,7 @@ const root = mkdtempSync(join(tmpdir(), "sagong-bad-disk-"));
 const running: StoreProcess[] = [];
 afterAll(async () => {
   await Promise.all(running.map((member) => member.end("SIGKILL")));
-  rmSync(root, { recursive: true, force: true });
+  removeTreeSync(root);
 });
 
 async function startOneMember(
@@ -233,7 +234,7 @@ describe("an emptied data directory", () => {
       await expect.poll(() => member.output).toContain("published local member");
     await retryUntil("the third has all", LIMIT_MS, () => hasAll(third));
     await third.end("SIGKILL");
-    rmSync(third.dataDir, { recursive: true });
+    removeTreeSync(third.dataDir);
 
     third.spawn();
     expect(await third.exited).toBe(1);
@@ -439,7 +440,7 @@ describe("a data directory that is removed under a running member", () => {
   it("stops the member with a clear error, so that no write is lost silently", async () => {
     const member = await startOneMember(join(root, "removed"));
     await member.start();
-    rmSync(member.dataDir, { recursive: true });
+    removeTreeSync(member.dataDir);
     expect(await member.exited).toBe(1);
     expect(member.output).toMatch(
       /sagong store: stopped because the data directory .*m1 was removed or emptied under the running member/,

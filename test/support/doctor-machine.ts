@@ -4,9 +4,10 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { Machine } from "./machines.js";
 import type { Outcome } from "./tools.js";
 import { SAGONG } from "./sagong-program.js";
@@ -105,7 +106,7 @@ export class DoctorMachine {
   async close(): Promise<void> {
     for (const child of this.#children.toReversed()) await stop(child);
     await this.machine.close();
-    rmSync(this.#root, { recursive: true, force: true });
+    removeTreeSync(this.#root);
   }
 
   #run(command: readonly string[]): Promise<Outcome> {

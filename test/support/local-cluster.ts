@@ -5,8 +5,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { removeTreeSync } from "@sagong/base/real";
 import { repositoryRoot } from "./repository-root.js";
 import { findTool, type Outcome, run, type RunOptions } from "./tools.js";
 import { SAGONG } from "./sagong-program.js";
@@ -155,7 +156,7 @@ export class LocalCluster {
 
   async stop(): Promise<void> {
     await this.interrupt();
-    rmSync(this.dataDir, { recursive: true, force: true });
+    removeTreeSync(this.dataDir);
   }
 
   /** Process id of a component, found by its command line. */

@@ -3,9 +3,10 @@
  * /etc/passwd, subordinate ids, a home and a PATH without /usr/sbin, and may open /dev/net/tun. All of
  * this is mounted in the test machine's own namespace, so the real machine's files stay unchanged.
  */
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import type { SagongProgram } from "./local-cluster.js";
 import type { Machine } from "./machines.js";
 import { type ReadableCheckout, readableCheckout } from "./readable-checkout.js";
@@ -110,6 +111,6 @@ export class OrdinaryUser {
 
   remove(): void {
     this.#checkout.remove();
-    rmSync(dirname(this.home), { recursive: true, force: true });
+    removeTreeSync(dirname(this.home));
   }
 }

@@ -4,13 +4,13 @@
  * processes. The system chooses all ports. Commands run as functions. They connect to the API
  * server's HTTPS port, using the kubeconfig that the server writes.
  */
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
 import { startApiServer } from "@sagong/apiserver";
 import { seededRandom, silentLogger } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTree } from "@sagong/base/real";
 import { type Command, escapedOutput, type Io } from "@sagong/base/terminal";
 import type { ObjectClient } from "@sagong/client";
 import { startControllerManager } from "@sagong/controllers";
@@ -148,7 +148,7 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
       for (const loop of loops) await loop.close();
       await api.close();
       await store.close();
-      await rm(dir, { recursive: true });
+      await removeTree(dir);
     },
   };
 }

@@ -4,7 +4,8 @@
  * builds it, which takes a minute or two.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
+import { removeTreeSync } from "@sagong/base/real";
 import { run } from "../../support/tools.js";
 
 const SUITES = { 11: "bullseye", 12: "bookworm", 13: "trixie" } as const;
@@ -59,7 +60,7 @@ export async function buildBareDebian(version: DebianVersion): Promise<string> {
     timeoutMs: BUILD_MS,
   });
   if (code === 0 && !existsSync(root)) renameSync(`${folder}/root`, root);
-  rmSync(folder, { recursive: true });
+  removeTreeSync(folder);
   if (code !== 0) throw new Error(`Cannot build a Debian root: ${stderr}${stdout}`);
   return root;
 }

@@ -3,8 +3,9 @@
  * machine's files and programs. Its `ssh` knows the servers by their names, and reads no other
  * configuration. The servers ask the laptop for DNS, where a test may start a server.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { removeTreeSync } from "@sagong/base/real";
 import { hasMachines, Machine } from "../../support/machines.js";
 import { repositoryRoot } from "../../support/repository-root.js";
 import type { Outcome, RunOptions } from "../../support/tools.js";
@@ -75,7 +76,7 @@ export async function openSite<Name extends string>({
   const close = async (): Promise<void> => {
     await Promise.all(servers.map((server) => server.destroy()));
     await Promise.all([router.close(), laptop.close()]);
-    rmSync(folder, { recursive: true });
+    removeTreeSync(folder);
   };
   try {
     await connectLaptop(router, laptop);

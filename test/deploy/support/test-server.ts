@@ -3,8 +3,9 @@
  * and sshd of their own. Its disk outlives a power failure. `root` and `deploy`, who has sudo, may log in.
  */
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { Machine } from "../../support/machines.js";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { type Outcome, run, type RunOptions } from "../../support/tools.js";
@@ -120,7 +121,7 @@ export class TestServer {
   /** Switches the server off, and deletes its disk. */
   async destroy(): Promise<void> {
     await this.switchOff();
-    rmSync(this.#folder, { recursive: true, force: true });
+    removeTreeSync(this.#folder);
   }
 
   /** Pulls the network cable, or plugs it in again. Packets are lost without an error. */

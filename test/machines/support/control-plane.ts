@@ -1,9 +1,10 @@
 /** A control plane on machines of a test: each runs `sagong init` or `sagong join`. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
+import { removeTreeSync } from "@sagong/base/real";
 import { type Lan, type Machine, openLan } from "../../support/machines.js";
 import { findTool } from "../../support/tools.js";
 import { retryUntil } from "../../support/until.js";
@@ -87,7 +88,7 @@ export class ControlPlane {
   /** Kills a machine and deletes its data. */
   async destroy(name: string): Promise<void> {
     await this.kill(name);
-    rmSync(this.folder(name), { recursive: true, force: true });
+    removeTreeSync(this.folder(name));
   }
 
   kubectl(name: string, words: string, input = ""): Promise<string> {
@@ -118,7 +119,7 @@ export class ControlPlane {
       }),
     );
     await this.lan.close();
-    rmSync(this.#dir, { recursive: true, force: true });
+    removeTreeSync(this.#dir);
   }
 
   #spawn(name: string, line: string): RunningMachine {

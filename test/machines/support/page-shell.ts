@@ -6,9 +6,10 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { isAsExpected } from "../../support/scenario.js";
@@ -76,6 +77,6 @@ export class PageShell {
     const closed = once(this.#shell, "close");
     if (pid !== undefined) process.kill(-pid, "SIGKILL");
     await closed;
-    rmSync(this.#root, { recursive: true, force: true });
+    removeTreeSync(this.#root);
   }
 }

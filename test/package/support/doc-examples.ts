@@ -13,12 +13,12 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { run } from "../../support/tools.js";
 
@@ -127,7 +127,7 @@ export class ExampleProject {
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    removeTreeSync(this.#folder);
   }
 
   #write(path: string, text: string): void {

@@ -3,9 +3,10 @@
  * by the members' files and output.
  */
 import { once } from "node:events";
-import { appendFileSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { randomBelow } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { SAGONG } from "../../support/sagong-program.js";
 import { spawnDaemon } from "../../support/spawn-daemon.js";
 import type { StoreProcess } from "../../support/store-process.js";
@@ -127,7 +128,7 @@ async function beginRestore(scene: Scene): Promise<Activity> {
     for await (const { blob } of client.snapshot()) appendFileSync(backup, blob);
   });
   await store.end("SIGKILL");
-  rmSync(dataDir, { recursive: true });
+  removeTreeSync(dataDir);
   await execute("sync", "--file-system", disk.path);
   const names = ["name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"];
   const settings = names.map((name) => `--${name}=${flags[name]}`);

@@ -2,9 +2,10 @@
  * The main part of `npm run verify -- disks`: runs trials side by side, each on its own disk, and
  * prints the results. It expects its own mount and network namespaces.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { unmountDisk } from "../../support/small-disk.js";
 import { storeCluster } from "../../support/store-process.js";
 import { RUN_FAULT, type Trial } from "./faults.js";
@@ -74,7 +75,7 @@ async function runTrial(
   );
   await store.end("SIGKILL");
   unmountDisk(disk.path);
-  rmSync(folder, { recursive: true });
+  removeTreeSync(folder);
   return { title: `${plan.fault} ${trial.struck ?? "not reached"}`, failure };
 }
 

@@ -4,10 +4,11 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { createServer, request as forward, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { LocalCluster } from "../../support/local-cluster.js";
 import { SAGONG } from "../../support/sagong-program.js";
@@ -75,7 +76,7 @@ export class FailureCluster {
     await run("ip", ["route", "delete", ...SERVICE_ROUTE]);
     this.#privateRegistry.close();
     if (this.#registry?.kill()) await once(this.#registry, "exit");
-    rmSync(this.#folder, { recursive: true, force: true });
+    removeTreeSync(this.#folder);
   }
 }
 

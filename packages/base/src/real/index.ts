@@ -13,6 +13,8 @@ export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./fi
 export { exitWithNpm } from "./exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
 export { makeFolders, syncFolder } from "./folders.js";
+export { type MountEntry, mountsBelow, parseMountTable, readMountInfo } from "./mount-table.js";
+export { checkNoMounts, REMOVE_TREE_SHELL, removeTree, removeTreeSync } from "./remove-tree.js";
 export { readStream } from "./read-stream.js";
 export { waitForDrain } from "./wait-for-drain.js";
 export { replaceFile, replaceFileDurably } from "./replace-file.js";

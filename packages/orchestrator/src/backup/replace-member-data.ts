@@ -7,9 +7,9 @@
  * If this is interrupted after the first step, members are missing, and the next start reports that.
  */
 import { existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { rename } from "node:fs/promises";
 import { resolve } from "node:path";
-import { syncFolder } from "@sagong/base/real";
+import { removeTree, syncFolder } from "@sagong/base/real";
 import { lockDataDir } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
 import type { LocalVolumes } from "./own-volumes.js";
@@ -67,8 +67,7 @@ export async function replaceMemberData(
     });
     const folders = layout.members.map((member) => member.dataDir);
     const clear = async (): Promise<void> => {
-      for (const folder of folders)
-        await rm(restoredFolder(folder), { recursive: true, force: true });
+      for (const folder of folders) await removeTree(restoredFolder(folder));
     };
     await clear();
     const { LocalVolumes } = await import("./own-volumes.js"); // Only needed here.

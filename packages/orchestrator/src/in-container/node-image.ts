@@ -4,10 +4,11 @@
  * new version gets a new image.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { copyFiles, findOwnProgram, programFiles } from "../archive/program-files.js";
 import type { Progress } from "../run/progress.js";
 import type { Engine } from "./engine.js";
@@ -91,7 +92,7 @@ export async function ensureNodeImage(
       return engine.run(["build", "--tag", image, "--file", file, folder], { signal });
     });
   } finally {
-    rmSync(folder, { recursive: true });
+    removeTreeSync(folder);
   }
   return image;
 }

@@ -1,7 +1,7 @@
 /** Deletes a stopped cluster's data folder. */
-import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { signalProcess } from "@sagong/base/real";
+import { mountsBelow, signalProcess } from "@sagong/base/real";
 import { findLeftoverContainers } from "@sagong/node/runtime";
 import { readRecord } from "./cluster-record.js";
 import { isInUse } from "./data-dir-lock.js";
@@ -54,13 +54,4 @@ export function removeDataDir(dataDir: string): void {
 function killLeftoverContainers(dataDir: string): void {
   for (const name of readdirSync(dataDir).filter((one) => nodeFolder(dataDir, one)))
     for (const pid of findLeftoverContainers(join(dataDir, name))) signalProcess(pid, "SIGKILL");
-}
-
-/** proc(5): the fifth field is the mount point, with spaces as `\040`. */
-function mountsBelow(folder: string): readonly string[] {
-  if (process.platform !== "linux") return []; // Only Linux nodes mount anything.
-  return readFileSync("/proc/self/mountinfo", "utf8")
-    .split("\n")
-    .map((line) => (line.split(" ")[4] ?? "").replaceAll(String.raw`\040`, " "))
-    .filter((path) => path === folder || path.startsWith(`${folder}/`));
 }

@@ -5,6 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { removeTree } from "@sagong/base/real";
 import {
   DamagedFileError,
   type FoundVersion,
@@ -38,7 +39,7 @@ export async function restoreStore(
   try {
     file = await SnapshotFile.open(snapshotPath);
     await file.checkHash();
-    await rm(config.dataDir, { recursive: true, force: true });
+    await removeTree(config.dataDir);
     const volumes = new LocalVolumes(
       (nodeName) => layout.nodes.find(({ name }) => name === nodeName)?.dataDir,
     );

@@ -1,17 +1,32 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { identifyProcess } from "@sagong/base/real";
+import { identifyProcess, removeTreeSync } from "@sagong/base/real";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { openSelfCleaningFolder } from "./guarded-folder.js";
+
+const MODULE = fileURLToPath(new URL("../../dist/testing/guarded-folder.js", import.meta.url));
 
 const started: ChildProcess[] = [];
 afterEach(() => {
   for (const child of started.splice(0)) child.kill("SIGKILL");
 });
+
+function makeRoot(): string {
+  const root = mkdtempSync(join(tmpdir(), "sagong-guarded-"));
+  onTestFinished(() => removeTreeSync(root));
+  return root;
+}
 
 const isAlive = (pid: number): boolean => identifyProcess(pid) !== undefined;
 
@@ -36,39 +51,67 @@ async function startPod(folder: string): Promise<number[]> {
 }
 
 describe("openSelfCleaningFolder()", () => {
-  it("remove() kills only the processes whose roots are in the folder", async () => {
-    const [one, other] = [
-      await openSelfCleaningFolder(process.env),
-      await openSelfCleaningFolder(process.env),
-    ];
-    const [mine, others] = [await startPod(one.path), await startPod(other.path)];
-    writeFileSync(`${one.path}/file`, "");
-    await one.remove();
-    expect(existsSync(one.path)).toBe(false);
-    await vi.waitFor(() => expect(mine.filter(isAlive)).toEqual([]));
-    expect(others.filter(isAlive)).toEqual(others);
-    expect(existsSync(other.path)).toBe(true);
-    await other.remove();
-    await vi.waitFor(() => expect(others.filter(isAlive)).toEqual([]));
-  });
+  it.each(["plain", "a\nb"])(
+    "remove() kills only the processes whose roots are in the folder, below %j",
+    async (name) => {
+      const parent = join(makeRoot(), name);
+      mkdirSync(parent);
+      vi.stubEnv("TMPDIR", parent);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const [one, other] = [
+        await openSelfCleaningFolder(process.env),
+        await openSelfCleaningFolder(process.env),
+      ];
+      const [mine, others] = [await startPod(one.path), await startPod(other.path)];
+      writeFileSync(`${one.path}/file`, "");
+      await one.remove();
+      expect(existsSync(one.path)).toBe(false);
+      await vi.waitFor(() => expect(mine.filter(isAlive)).toEqual([]));
+      expect(others.filter(isAlive)).toEqual(others);
+      expect(existsSync(other.path)).toBe(true);
+      await other.remove();
+      await vi.waitFor(() => expect(others.filter(isAlive)).toEqual([]));
+    },
+  );
 
-  it("remove() keeps data that is mounted in the folder", async ({ skip }) => {
-    const others = mkdtempSync(join(tmpdir(), "sagong-others-"));
-    onTestFinished(() => rmSync(others, { recursive: true }));
-    writeFileSync(join(others, "file"), "precious");
-    const folder = await openSelfCleaningFolder(process.env);
-    const place = join(folder.path, "volume");
-    mkdirSync(place);
-    const { status } = spawnSync("mount", ["--bind", others, place]);
-    await folder.remove();
-    if (status !== 0) skip("only root may mount");
-    expect([existsSync(folder.path), existsSync(join(others, "file"))]).toEqual([false, true]);
-  });
+  it.for(["plain", "a 1", "a\t1", "a\n1", "a\\040"])(
+    "keeps mounted data after remove() and after a kill, if TMPDIR links to %j",
+    { timeout: 60_000 },
+    async (name, { skip }) => {
+      if (spawnSync("unshare", ["--mount", "true"]).status !== 0) skip("only root may mount");
+      const root = makeRoot();
+      for (const folder of [name, "project"]) mkdirSync(join(root, folder));
+      writeFileSync(join(root, "project/file"), "precious");
+      symlinkSync(name, join(root, "link"));
+      const script = `
+        import { execFileSync } from "node:child_process";
+        import { mkdirSync } from "node:fs";
+        import { openSelfCleaningFolder } from ${JSON.stringify(MODULE)};
+        import { removeFolder } from ${JSON.stringify(join(MODULE, "../../layout/remove-folder.js"))};
+        for (const end of [(one) => one.remove(), () => process.kill(process.pid, "SIGKILL")]) {
+          const folder = await openSelfCleaningFolder(process.env);
+          const place = folder.path + "/" + process.argv[1];
+          mkdirSync(place);
+          execFileSync("mount", ["--bind", "project", place]);
+          try { removeFolder(folder.path); } catch (error) { console.log(error.message); }
+          await end(folder);
+        }
+      `;
+      const words = ["--mount", process.execPath, "--input-type=module", "-e", script, name];
+      const env = { ...process.env, TMPDIR: join(root, "link") };
+      const owner = spawnSync("unshare", words, { cwd: root, env, encoding: "utf8" });
+      expect(owner).toMatchObject({ signal: "SIGKILL", stderr: "" });
+      expect(owner.stdout.match(/is mounted/g)).toHaveLength(2);
+      await vi.waitFor(() => expect(readdirSync(join(root, name))).toEqual([]), {
+        timeout: 10_000,
+      });
+      expect(readdirSync(join(root, "project"))).toEqual(["file"]);
+    },
+  );
 
   it("leaves nothing behind if its process is killed", async () => {
-    const module = fileURLToPath(new URL("../../dist/testing/guarded-folder.js", import.meta.url));
     const script = `
-      import { openSelfCleaningFolder } from ${JSON.stringify(module)};
+      import { openSelfCleaningFolder } from ${JSON.stringify(MODULE)};
       console.log((await openSelfCleaningFolder(process.env)).path);
       setInterval(() => {}, 1000);
     `;

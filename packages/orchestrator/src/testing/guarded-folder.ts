@@ -9,7 +9,8 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { resolve } from "node:path";
+import { REMOVE_TREE_SHELL } from "@sagong/base/real";
 import { removeMountedFolder } from "@sagong/node/runtime";
 
 export interface SelfCleaningFolder {
@@ -24,7 +25,7 @@ export interface SelfCleaningFolder {
  * /proc (macOS), finds each container's parent shell by its command line, and kills the shell's
  * process group. The script kills twice, because a process may have been just starting.
  */
-const GUARD = `
+const GUARD = `${REMOVE_TREE_SHELL}
 trap '' HUP INT TERM
 read -r _
 groups() {
@@ -32,13 +33,17 @@ groups() {
 }
 processes() {
   if [ -e /proc/self/environ ]; then
-    grep -lsF "SAGONG_ROOT=$1/" /proc/[0-9]*/environ | sed 's|[^0-9]||g'
+    # A newline in the path would split the pattern, and its first part would match other folders.
+    mark=$(printf 'SAGONG_ROOT=%s/' "$1" | tr '\\n' '?')
+    for file in $(grep -lsF "/\${1##*/}/" /proc/[0-9]*/environ); do
+      tr '\\n\\0' '?\\n' <"$file" | grep -qF "$mark" && echo "$file"
+    done | sed 's|[^0-9]||g'
     groups "$1" | while read -r group; do
       find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null
     done
   else
-    ps -axww -o pgid= -o command= | grep -F " sagong-container $1/" | grep -vF "grep -F" |
-      sed 's|^ *\\([0-9]*\\) .*|-\\1|'
+    ps -axww -o pgid= -o command= | grep -F " sagong-container " | grep -F "/\${1##*/}/" |
+      grep -vF "grep -F" | sed 's|^ *\\([0-9]*\\) .*|-\\1|'
   fi
 }
 for _ in 1 2; do
@@ -52,11 +57,9 @@ for _ in 1 2; do
     find "$group" -depth -type d -exec rmdir {} \\; 2>/dev/null
   done
   # What is mounted in it is memory, or somebody else's.
-  here=$(cd "$1" 2>/dev/null && pwd -P)
-  [ -n "$here" ] || break
-  grep -sF " $here/" /proc/self/mountinfo | cut -d' ' -f5 | sort -r |
-    while read -r place; do umount -l "$place"; done
-  grep -qsF " $here/" /proc/self/mountinfo || rm -rf "$1"
+  [ -d "$1" ] || break
+  each_mount "$1" umount -l
+  remove_tree "$1"
 done
 `;
 
@@ -67,7 +70,7 @@ done
 export async function openSelfCleaningFolder(env: {
   readonly PATH?: string | undefined;
 }): Promise<SelfCleaningFolder> {
-  const path = join(tmpdir(), `sagong-${randomUUID()}`);
+  const path = resolve(tmpdir(), `sagong-${randomUUID()}`);
   // Separate session: Ctrl-C in the terminal and the end of our process group do not reach the guard.
   const guard = spawn("/bin/sh", ["-c", GUARD, "sagong-guard", path], {
     detached: true,

@@ -4,6 +4,7 @@
  */
 import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { quoteIfNeeded, shellQuoted } from "@sagong/base";
+import { REMOVE_TREE_SHELL } from "@sagong/base/real";
 import { NODE_PACKAGES_FILE } from "@sagong/orchestrator/archive";
 import { SERVICE } from "@sagong/orchestrator/service";
 
@@ -133,13 +134,13 @@ sh install.sh --prefix /usr/local sagong-*.tar.gz >/dev/null`;
 
 /** Replaces the service of an earlier attempt, which has no data yet. `words` follow `sagong`. */
 export function startServiceScript(words: readonly string[], token?: string): string {
-  return `${COMMON}cd ${HOME}
+  return `${COMMON}${REMOVE_TREE_SHELL}cd ${HOME}
 if grep -qsE '"standing":"(member|learner)"' ${DATA_DIR}/cluster.json; then exit 0; fi
 if [ -e ${UNIT} ]; then
   systemctl disable --now ${SERVICE} 2>/dev/null || true # systemd may never have read the unit.
   rm ${UNIT}
 fi
-if grep -qs '"standing":"joining"' ${DATA_DIR}/cluster.json; then rm -r ${DATA_DIR}; fi
+if grep -qs '"standing":"joining"' ${DATA_DIR}/cluster.json; then remove_tree ${DATA_DIR}; fi
 ${token === undefined ? "" : `(umask 077 && echo ${shellQuoted(token)} >${TOKEN_FILE})`}
 sagong ${words.map(quoteIfNeeded).join(" ")} --service >/dev/null
 sync -f ${UNIT}`;

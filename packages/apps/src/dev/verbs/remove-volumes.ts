@@ -1,6 +1,7 @@
 /** Deletes the volumes of a project, for `sagong dev down`. */
 import { join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
+import { REMOVE_TREE_SHELL } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
@@ -60,7 +61,8 @@ async function removeVolumeFolder(
 ): Promise<void> {
   const inContainer = ContainerCluster.find(dataDir, context);
   if (!inContainer) return removeFolder(path);
-  await inContainer.engine.run(["exec", inContainer.name, "rm", "-rf", "--", path], context.io);
+  const script = `${REMOVE_TREE_SHELL}remove_tree "$0"`;
+  await inContainer.engine.run(["exec", inContainer.name, "sh", "-c", script, path], context.io);
 }
 
 /** The folders of the volumes that the current files declare, except external volumes. */

@@ -21,6 +21,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { hasCode } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { ifPresent } from "./if-present.js";
 
 const PART_BYTES = 64 * 1024;
@@ -56,8 +57,7 @@ export function copyPath(
   const found = ifPresent(() => lstatSync(from));
   const there = lstatSync(to, { throwIfNoEntry: false });
   const isSameKind = there && found && kindOf(there) === kindOf(found);
-  if (there && !isMounted && (!isSameKind || there.isSymbolicLink()))
-    rmSync(to, { recursive: true });
+  if (there && !isMounted && (!isSameKind || there.isSymbolicLink())) removeTreeSync(to);
   try {
     if (found?.isDirectory()) mkdirSync(to, { recursive: true });
     else if (found?.isSymbolicLink()) symlinkSync(readlinkSync(from), createParentFolder(to));

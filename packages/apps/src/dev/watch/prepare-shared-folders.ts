@@ -10,10 +10,10 @@ import {
   mkdirSync,
   realpathSync,
   renameSync,
-  rmSync,
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import type { Workload } from "@sagong/compose";
 import {
   hostPlatform,
@@ -119,7 +119,7 @@ async function unpackFolder(
   }
   const found = join(root, target);
   if (existsSync(found)) renameSync(found, place);
-  rmSync(root, { recursive: true, force: true });
+  removeTreeSync(root);
 }
 
 /** Files and folders of this machine that the containers use directly. */

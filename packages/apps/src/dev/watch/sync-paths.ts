@@ -2,6 +2,7 @@
 import { lstatSync, mkdirSync, realpathSync, rmSync, type Stats } from "node:fs";
 import { join, relative } from "node:path";
 import { errorText } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import type { WatchRule } from "@sagong/compose";
 import { copyPath, type StagedFiles, stagedPath } from "./copy-path.js";
 import { ifPresent } from "./if-present.js";
@@ -64,7 +65,7 @@ function syncPath(from: RootedPath, to: RootedPath): boolean {
       mkdirSync(folder);
     }
     copyPath(source, copy);
-  } else if (statsWithoutLinks(to)) rmSync(copy, { recursive: true, force: true });
+  } else if (statsWithoutLinks(to)) removeTreeSync(copy);
   return true;
 }
 

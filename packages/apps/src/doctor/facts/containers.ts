@@ -2,10 +2,16 @@
  * Finds out whether containers can run from images. An overlay is mounted and a container is started
  * for real, in a temporary folder on the disk of the data folder.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { PodCheckStep } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
+import {
+  parseMountTable,
+  readMountInfo,
+  REMOVE_TREE_SHELL,
+  removeTreeSync,
+} from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import {
   type ContainerFacts,
@@ -19,7 +25,7 @@ import {
   whyCgroupsUnavailable,
   hasOverlay,
   usesCgroupV2,
-  listCgroupMounts,
+  isCgroupMount,
   NodeMonitor,
   overlayProbeCommand,
   supportsUserNamespaces,
@@ -64,12 +70,10 @@ async function readRunc(): Promise<ContainerFacts["runc"]> {
 }
 
 function readCgroupFacts(): ContainerFacts["groups"] {
-  const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
-  // The sixth field has the options of the mount (proc_pid_mountinfo(5)).
-  const readOnly = lines.filter((line) => line.split(" ")[5]?.split(",").includes("ro"));
+  const mounts = parseMountTable(readMountInfo()).filter(isCgroupMount);
   return {
-    isMounted: listCgroupMounts({ mounts: lines.join("\n") }).length > 0,
-    readOnly: listCgroupMounts({ mounts: readOnly.join("\n") }),
+    isMounted: mounts.length > 0,
+    readOnly: mounts.filter(({ options }) => options.includes("ro")).map(({ folder }) => folder),
     isUnified: usesCgroupV2(),
     obstacle: whyCgroupsUnavailable(),
   };
@@ -88,7 +92,7 @@ async function runContainerProbes(
     folder = mkdtempSync(join(parent, ".sagong-doctor-"));
     for (const name of ["upper", "work"]) mkdirSync(join(folder, name));
   } catch (error) {
-    if (folder !== undefined) rmSync(folder, { recursive: true });
+    if (folder !== undefined) removeTreeSync(folder);
     return { untried: errorText(error) };
   }
   const entrance = machine.mayMount ? ["unshare", "--mount"] : userNamespacePrefix(folder);
@@ -118,6 +122,8 @@ async function runContainerProbes(
     return { overlay, container };
   } finally {
     // Only the namespace's root user may enter an overlay's work folder.
-    await run("rm", "-rf", folder).catch(() => rmSync(folder, { recursive: true }));
+    await run("sh", "-c", `${REMOVE_TREE_SHELL}remove_tree "$0"`, folder).catch(() =>
+      removeTreeSync(folder),
+    );
   }
 }

@@ -8,12 +8,13 @@
  * arrive at its filter, and which ones leave it.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import type { IpFamily } from "@sagong/api/meta";
+import { removeTree } from "@sagong/base/real";
 import { NetworkNamespace } from "@sagong/base/testing";
 import { Nftables } from "../../nftables/nftables.js";
 import type { Protocol } from "../plan/traffic-rules.js";
@@ -207,7 +208,7 @@ export class PodNetwork {
       await promisify(execFile)("cc", ["-o", `${folder}/sctp`, SCTP_SOURCE]);
       return await Promise.all([startIn(this.#node), startIn(this.#around)]);
     } finally {
-      await rm(folder, { recursive: true });
+      await removeTree(folder);
     }
   }
 

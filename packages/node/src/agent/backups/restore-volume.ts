@@ -6,10 +6,9 @@
  * B4 Only a complete download can be committed.
  */
 import { existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { timeText } from "@sagong/api/meta";
-import { syncFolder } from "@sagong/base/real";
+import { removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
 import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
@@ -35,7 +34,7 @@ export async function stageRestore(
     throw new Error(`${repository.address} has no backup ${snapshot} of a volume`);
   const staged = stagedPath(folder);
   const download = `${staged}.partial`;
-  for (const path of [staged, download]) await rm(path, { recursive: true, force: true });
+  for (const path of [staged, download]) await removeTree(path);
   mkdirSync(join(download, "ready"), { recursive: true, mode: 0o700 });
   try {
     const entry = part === "dump" ? found.folder + DUMP_SUFFIX : found.folder;
@@ -50,7 +49,7 @@ export async function stageRestore(
     renameSync(join(download, "ready"), staged);
     return { path: staged };
   } finally {
-    await rm(download, { recursive: true, force: true });
+    await removeTree(download);
   }
 }
 
@@ -73,7 +72,7 @@ export async function commitRestore(
     renameSync(dump, pendingDumpPath(folder));
     await makeVolumeFolder(folder);
   }
-  rmSync(staged, { recursive: true });
+  removeTreeSync(staged);
   await syncFolder(dirname(folder));
   return { path: folder, previous };
 }

@@ -6,10 +6,11 @@
  * B2 restic as root follows no link in a volume, even if a pod creates the link during the run.
  */
 import { spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { BackupSettings } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { SYSTEM_CALLS } from "../runtime/oci/monitor/system-calls.js";
 import { OutputTail, summarizeOutput } from "./output-tail.js";
 
@@ -79,7 +80,7 @@ export async function runRestic(place: ResticPlace, call: ResticCall): Promise<R
     const env = environmentOf(place, resolve(cwd, scratch));
     return await runToEnd([...command, ...args], { ...place, ...call, cwd, env });
   } finally {
-    rmSync(join(cwd, scratch), { recursive: true, force: true });
+    removeTreeSync(join(cwd, scratch));
   }
 }
 

@@ -2,7 +2,7 @@
  * Backs up the volumes of this node's pods, and answers the requests of `sagong backup`. A node
  * without a pod that asks for backups does nothing here.
  */
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { keyText } from "@sagong/api";
 import {
@@ -14,6 +14,7 @@ import {
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { anySignal, errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
 import { RequestLimit, WorkQueue } from "@sagong/client/controller";
 import type { NodeAgentOptions } from "../agent-options.js";
@@ -66,7 +67,7 @@ export class VolumeBackups {
       const isDump = name.startsWith("pvc-") && name.endsWith(DUMP_SUFFIX);
       if (!isDump && !name.startsWith(SCRATCH_PREFIX)) continue;
       try {
-        rmSync(join(folder, name), { recursive: true, force: true });
+        removeTreeSync(join(folder, name));
       } catch (error) {
         // The restic of the previous agent may still write there.
         const fields = { name, error: errorText(error) };

@@ -2,9 +2,9 @@
  * A pod that runs the probe program. The pod exists only in the runtime, and has no API object,
  * events or metrics. Its logs are in the check's own folder.
  */
-import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay, type Random } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { lastLogLines } from "../pod/last-log-lines.js";
 import { newRuntimeId } from "../runtime/container-table.js";
 import { EMPTY_IMAGE } from "../runtime/oci/images/empty-image.js";
@@ -104,5 +104,5 @@ export async function removeProbePods(folder: string, runtime: ContainerRuntime)
     await runtime.stopPodSandbox(id);
     await runtime.removePodSandbox(id);
   }
-  rmSync(folder, { recursive: true, force: true });
+  removeTreeSync(folder);
 }

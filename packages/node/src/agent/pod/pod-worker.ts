@@ -6,12 +6,12 @@
  * Owns the pod's folder and its probes. Does not own the API object, the runtime or the planning
  * rules.
  */
-import { rmSync } from "node:fs";
 import type { Stored } from "@sagong/api";
 import { restartPolicyOf, runRequestOf } from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { removeMountedFolder } from "../runtime/mounts.js";
 import { backoffEvents } from "./backoff-events.js";
@@ -381,7 +381,7 @@ export class PodWorker {
     await devices?.release(this.#pod.metadata.uid);
     await this.#sandbox.remove();
     await removeMountedFolder(this.#options.podDir);
-    rmSync(this.#options.logDir, { recursive: true, force: true });
+    removeTreeSync(this.#options.logDir);
     this.#finished = true;
     this.#loop.end();
     onFinished(this.#pod);

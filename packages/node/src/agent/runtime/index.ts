@@ -1,5 +1,5 @@
 /** Container runtimes, and what they need from a machine. */
-export { whyCgroupsUnavailable, usesCgroupV2, listCgroupMounts } from "./cgroups/find-cgroups.js";
+export { whyCgroupsUnavailable, usesCgroupV2, isCgroupMount } from "./cgroups/find-cgroups.js";
 export { readHostUser } from "./host-user.js";
 export type { ContainerConfig } from "./model/container-config.js";
 export type { ContainerState } from "./model/container-state.js";

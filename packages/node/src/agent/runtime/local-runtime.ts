@@ -5,10 +5,11 @@
  *   sandboxes/<id>/    resources that a pod's containers share, mainly the network
  *   containers/<id>/   one container, with everything that the next agent needs to find it
  */
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import type { Clock, Logger, Random, Timer } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { type PodCgroups, readGroup } from "./cgroups/pod-cgroups.js";
 import { ContainerTable, newRuntimeId } from "./container-table.js";
 import type { LocalContainer } from "./local-container.js";
@@ -179,7 +180,7 @@ export abstract class LocalRuntime<C extends LocalContainer> {
         this.containers.set(id, container);
       } else {
         await this.endAbandoned(id, container);
-        rmSync(folder, { recursive: true, force: true });
+        removeTreeSync(folder);
       }
     }
   }

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseMountTable } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseMountTable } from "./mount-table.js";
 import { isMounted, mayMount, mount, removeMountedFolder, unmountBelow } from "./mounts.js";
 import { whyNfsUnavailable, nfsRequest } from "../pod/volumes/nfs.js";
 

@@ -2,13 +2,12 @@
  * Mounts inside the agent's folders. A folder is only removed after everything in it has been
  * unmounted, because the agent does not own mounted files.
  */
-import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { mountsBelow, removeTreeSync } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { parseMountTable } from "./mount-table.js";
 import { readOwnCapabilities } from "./proc-files.js";
 
-const MOUNT_INFO = "/proc/self/mountinfo";
 /** Bit 21 of a process' effective capabilities (capabilities(7)). Needed for mounts and host names. */
 const CAP_SYS_ADMIN = 1n << 21n;
 
@@ -32,13 +31,13 @@ export async function mount({ type, source, target, options }: MountRequest): Pr
 }
 
 export function isMounted(path: string): boolean {
-  return mountPoints().includes(placeOf(path));
+  const place = placeOf(path);
+  return mountsBelow(place).includes(place);
 }
 
 /** Unmounts everything at the folder and below it. Rejects if a mount is in use. */
 export async function unmountBelow(folder: string): Promise<void> {
-  const place = placeOf(folder);
-  const below = mountPoints().filter((path) => path === place || path.startsWith(`${place}/`));
+  const below = mountsBelow(placeOf(folder));
   // Later mounts cover earlier ones, so unmount in reverse order.
   for (const path of below.toReversed()) await runTool("umount", [path]);
 }
@@ -46,20 +45,11 @@ export async function unmountBelow(folder: string): Promise<void> {
 /** Removes one of the agent's folders, but never the content of mounts. */
 export async function removeMountedFolder(folder: string): Promise<void> {
   await unmountBelow(folder);
-  rmSync(folder, { recursive: true, force: true });
+  removeTreeSync(folder);
 }
 
 /** Returns the path as the kernel lists it, with links in parent folders resolved. */
 function placeOf(path: string): string {
   const parent = dirname(path);
   return existsSync(parent) ? join(realpathSync(parent), basename(path)) : path;
-}
-
-/**
- * Returns all mount points in the order in which they were mounted. Empty on systems without /proc,
- * where the agent mounts nothing.
- */
-function mountPoints(): readonly string[] {
-  if (!existsSync(MOUNT_INFO)) return [];
-  return parseMountTable(readFileSync(MOUNT_INFO, "utf8")).map(({ folder }) => folder);
 }

@@ -38,6 +38,7 @@ import {
   SELECTED_NODE,
 } from "@sagong/api/types";
 import type { Clock, Logger } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
@@ -236,7 +237,7 @@ export class LocalProvisioner {
     if (!volume || !this.#shouldDelete(volume)) return;
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) return;
-    rmSync(path, { recursive: true, force: true });
+    removeTreeSync(path);
     rmSync(pendingDumpPath(path), { force: true });
     const { signal } = this.#closing;
     const preconditions = { uid: volume.metadata.uid };

@@ -2,8 +2,9 @@
  * Unpacks an image from the store into a folder: a complete root file system, or a single layer for
  * overlayfs.
  */
-import { mkdir, readdir, rename, rm } from "node:fs/promises";
+import { mkdir, readdir, rename } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
+import { removeTree } from "@sagong/base/real";
 import { ifExists } from "../../if-exists.js";
 import { type Digest, digestText, hashFor } from "../format/digest.js";
 import type { Descriptor } from "../format/manifest.js";
@@ -102,7 +103,7 @@ async function unpackAtomically(
     await rename(path, target);
     return left;
   } catch (error) {
-    await rm(path, { recursive: true, force: true });
+    await removeTree(path);
     throw error;
   } finally {
     owner.close();
@@ -117,7 +118,7 @@ async function removeAbandoned(target: string, owners: FileOwners): Promise<void
     // together with the folder.
     if (!name.startsWith(start) || (await owners.isAlive({ owner: name.slice(start.length) })))
       continue;
-    await rm(join(folder, name), { recursive: true, force: true });
+    await removeTree(join(folder, name));
   }
 }
 

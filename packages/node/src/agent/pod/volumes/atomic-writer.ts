@@ -22,6 +22,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { FileOwner } from "@sagong/api/extensions";
+import { removeTreeSync } from "@sagong/base/real";
 import { makePublicFolder } from "../../folder-access.js";
 import { applyFsGroup, groupMode } from "./fs-group.js";
 
@@ -62,7 +63,7 @@ export function writeDataFolder(
   symlinkSync(relative(dir, next), `${current}_tmp`);
   renameSync(`${current}_tmp`, current);
   linkKeys(dir, new Set([...files.keys()].map((path) => path.split("/")[0] ?? path)));
-  if (old !== undefined) rmSync(old, { recursive: true, force: true });
+  if (old !== undefined) removeTreeSync(old);
 }
 
 function isUpToDate(

@@ -1,8 +1,9 @@
 /** Builds a container's mounts of its pod's volumes. */
-import { linkSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
+import { linkSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/extensions";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
+import { removeTreeSync } from "@sagong/base/real";
 import { makePublicFolder } from "../../folder-access.js";
 import { openAnonymousVolume } from "../../runtime/anonymous-volume.js";
 import type { Device, Mount } from "../../runtime/model/container-config.js";
@@ -143,7 +144,7 @@ function isRecursiveReadOnly(
  * same file system.
  */
 function hardLinkCopy(source: string, place: string): string {
-  rmSync(place, { recursive: true, force: true });
+  removeTreeSync(place);
   makePublicFolder(dirname(place));
   hardLinkRecursively(realpathSync(source), place);
   return place;

@@ -2,11 +2,12 @@
  * Keeps volumes with secrets or tokens in memory (tmpfs), if the agent has permission to mount. A
  * mount outlives the agent. After a reboot, the volume is mounted and filled again.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { release } from "node:os";
 import { dirname, join } from "node:path";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import { mayMount, mount, removeMountedFolder } from "../../runtime/mounts.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 
@@ -26,7 +27,7 @@ export async function mountTmpfs(context: VolumeContext, dir: string): Promise<v
   if (isInMemory(dir) || !mayMount() || !canUseTmpfs(context)) return;
   // An older agent has put the files on disk. A mount would hide them from running containers.
   if (context.isRunning && existsSync(dir) && readdirSync(dir).length > 0) return;
-  rmSync(dir, { recursive: true, force: true });
+  removeTreeSync(dir);
   mkdirSync(dir, { recursive: true });
   try {
     await mount({ type: "tmpfs", source: "tmpfs", target: dir, options: ["mode=0755"] });

@@ -10,10 +10,10 @@ import {
   mkdirSync,
   openSync,
   realpathSync,
-  rmSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, relative } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import { unmountBelow } from "../../runtime/mounts.js";
 import type { MountSource } from "./prepare-volumes.js";
@@ -38,7 +38,7 @@ export async function bindSubPath({ root, path }: MountSource, place: string): P
     }
     // Removes the mount of the container's previous attempt.
     await unmountBelow(place);
-    rmSync(place, { recursive: true, force: true });
+    removeTreeSync(place);
     mkdirSync(dirname(place), { recursive: true });
     if (fstatSync(opened).isDirectory()) mkdirSync(place);
     else writeFileSync(place, "");

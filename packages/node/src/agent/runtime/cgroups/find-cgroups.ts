@@ -6,7 +6,7 @@
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
-import { type MountEntry, parseMountTable } from "../mount-table.js";
+import { type MountEntry, parseMountTable, readMountInfo } from "@sagong/base/real";
 import { CONTROLLERS, ControlGroup } from "./control-group.js";
 
 /**
@@ -27,8 +27,7 @@ export type FoundCgroups = { readonly group: ControlGroup } | { readonly error: 
 
 export function readCgroupFacts(): CgroupFacts | undefined {
   if (!existsSync("/proc/self/cgroup")) return undefined;
-  const read = (name: string): string => readFileSync(`/proc/self/${name}`, "utf8");
-  return { mounts: read("mountinfo"), own: read("cgroup") };
+  return { mounts: readMountInfo(), own: readFileSync("/proc/self/cgroup", "utf8") };
 }
 
 export function makeTopGroup(facts: CgroupFacts | undefined, name: string): FoundCgroups {
@@ -87,9 +86,13 @@ export function usesCgroupV2(): boolean {
 
 /** Returns the topmost folder of every hierarchy. */
 export function listCgroupMounts({ mounts }: Pick<CgroupFacts, "mounts">): readonly string[] {
-  return parseMountTable(mounts).flatMap(({ type, folder }) =>
-    type === "cgroup" || type === "cgroup2" ? folder : [],
-  );
+  return parseMountTable(mounts)
+    .filter(isCgroupMount)
+    .map(({ folder }) => folder);
+}
+
+export function isCgroupMount({ type }: MountEntry): boolean {
+  return type === "cgroup" || type === "cgroup2";
 }
 
 /**

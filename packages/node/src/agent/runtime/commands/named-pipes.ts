@@ -3,10 +3,11 @@
  * which programs cannot open by name: `cat /dev/stdin` and `echo >/dev/stderr` would fail.
  */
 import { execFile } from "node:child_process";
-import { chownSync, closeSync, constants, mkdtempSync, openSync, rmSync } from "node:fs";
+import { chownSync, closeSync, constants, mkdtempSync, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { promisify } from "node:util";
 import type { Clock, Timer } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
 import type { ProcessUser } from "../model/container-state.js";
 
 const makeFifos = promisify(execFile);
@@ -38,7 +39,7 @@ export async function openPipes(
       return openPipe(path, name === "stdin");
     });
   } finally {
-    rmSync(place, { recursive: true, force: true });
+    removeTreeSync(place);
   }
 }
 

@@ -4,8 +4,9 @@
  * Otherwise the agent does. The groups are at the top of the hierarchy, as with the kubelet,
  * because the runtime's paths start there.
  */
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join, relative } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import { ControlGroup } from "../cgroups/control-group.js";
 import { type CgroupFacts, listCgroupMounts } from "../cgroups/find-cgroups.js";
 import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
@@ -64,7 +65,7 @@ export class CgroupParents {
   remove(config: PodSandboxConfig): void {
     if (this.#isSystemd) return;
     this.#prune(this.pathOf(config));
-    rmSync(this.#folderOf(config.uid), { recursive: true, force: true });
+    removeTreeSync(this.#folderOf(config.uid));
   }
 
   /** Removes all groups without processes. */

@@ -1,7 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { mountsBelow } from "@sagong/base/real";
 import { canOverrideFiles } from "../process/view/own-files.js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
@@ -29,9 +30,7 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
   });
 
   const mountsOf = (place: string): number =>
-    readFileSync("/proc/self/mountinfo", "utf8")
-      .split("\n")
-      .filter((line) => line.split(" ")[4] === place).length;
+    mountsBelow(place).filter((one) => one === place).length;
 
   it("removeNamespace() works after the folder was bind-mounted over itself", async () => {
     await createPersistentNamespace(path, { type: "net" });

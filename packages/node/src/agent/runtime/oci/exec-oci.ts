@@ -3,11 +3,11 @@
  * is killed, the command keeps running. A command is therefore killed by its own process id, which
  * runc writes to a file.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { type Clock, delay } from "@sagong/base";
-import { signalProcess } from "@sagong/base/real";
+import { removeTreeSync, signalProcess } from "@sagong/base/real";
 import { startExec } from "../commands/exec-process.js";
 import { runCommand } from "../commands/run-command.js";
 import { setTerminalSize } from "../commands/terminal.js";
@@ -47,7 +47,7 @@ export async function execSyncInOci(
     killCommand(pidFile);
     throw error;
   } finally {
-    rmSync(place, { recursive: true, force: true });
+    removeTreeSync(place);
   }
 }
 
@@ -73,10 +73,10 @@ export async function execInOci(
   while (!existsSync(pidFile) && code === undefined) await delay(clock, POLL_MS);
   if (!existsSync(pidFile)) {
     const said = await readText(tty ? child.stdout : (child.stderr ?? child.stdout));
-    rmSync(place, { recursive: true, force: true });
+    removeTreeSync(place);
     throw new RuntimeError("ExecError", extractErrorMessage(said));
   }
-  void child.exited.then(() => rmSync(place, { recursive: true, force: true }));
+  void child.exited.then(() => removeTreeSync(place));
   const pid = readFileSync(pidFile, "utf8");
   return {
     ...child,

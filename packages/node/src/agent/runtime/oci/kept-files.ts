@@ -3,8 +3,9 @@
  * pod's folder, so that they do not depend on which old containers still exist.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 
 /**
  * Returns the folder for the container's `upper` and `work` folders. Deletes the files that the
@@ -14,7 +15,6 @@ export function openKeptFiles(podFolder: string, name: string, layers: readonly 
   const parent = join(podFolder, "kept-files", name);
   mkdirSync(parent, { recursive: true, mode: 0o700 });
   const image = createHash("sha256").update(layers.join("\n")).digest("hex").slice(0, 16);
-  for (const other of readdirSync(parent))
-    if (other !== image) rmSync(join(parent, other), { recursive: true, force: true });
+  for (const other of readdirSync(parent)) if (other !== image) removeTreeSync(join(parent, other));
   return join(parent, image);
 }

@@ -14,7 +14,12 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { dirname, join } from "node:path";
 import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, hasCode, type Logger } from "@sagong/base";
-import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base/real";
+import {
+  isSameProcess,
+  type ProcessIdentity,
+  removeTreeSync,
+  signalProcess,
+} from "@sagong/base/real";
 import { readGroup } from "../cgroups/pod-cgroups.js";
 import {
   type ContainerEnd,
@@ -247,7 +252,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
 
   async remove(): Promise<void> {
     await this.#release();
-    rmSync(this.folder, { recursive: true, force: true });
+    removeTreeSync(this.folder);
     rmSync(this.#exitPath, { force: true });
   }
 

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
-import { readIdMaps } from "@sagong/base/real";
-import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
+import { parseMountTable, readIdMaps, readMountInfo } from "@sagong/base/real";
+import { usesCgroupV2, isCgroupMount } from "../cgroups/find-cgroups.js";
 import { canOverrideFiles } from "../process/view/own-files.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
 import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.js";
@@ -46,7 +46,7 @@ export function hasOverlay(
 
 /** Like `whyOciUnavailable`, but without the checks that depend on the user's permissions. */
 export function findMissingHostRequirement(): string | undefined {
-  if (!/ - cgroup2? /.test(readFileSync("/proc/self/mountinfo", "utf8"))) {
+  if (!parseMountTable(readMountInfo()).some(isCgroupMount)) {
     return "it needs control groups, which are not mounted here (/sys/fs/cgroup)";
   }
   const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;

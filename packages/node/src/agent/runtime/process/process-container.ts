@@ -5,12 +5,12 @@
  *      └──────────── not claimed (crash before the start) ───▶ exited, never ran
  */
 import { execFile, spawn } from "node:child_process";
-import { chmodSync, chownSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
-import { isSameProcess, signalProcess } from "@sagong/base/real";
+import { isSameProcess, removeTreeSync, signalProcess } from "@sagong/base/real";
 import { readGroup } from "../cgroups/pod-cgroups.js";
 import {
   type ContainerEnd,
@@ -258,7 +258,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    removeTreeSync(this.folder);
   }
 
   protected async checkExitOnce(): Promise<void> {

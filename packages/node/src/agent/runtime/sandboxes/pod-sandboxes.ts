@@ -2,10 +2,10 @@
  * Pod sandboxes: the resources that a pod's containers share, mainly the network. Each sandbox has
  * a folder with `sandbox.json`. The next agent uses this file to recover the sandbox.
  */
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import { type Clock, KeyMutex } from "@sagong/base";
-import { readIdMaps } from "@sagong/base/real";
+import { readIdMaps, removeTreeSync } from "@sagong/base/real";
 import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
@@ -88,7 +88,7 @@ export class PodSandboxes {
       });
     } catch (error) {
       await removeUserNamespace(id);
-      if (!known) rmSync(folder, { recursive: true, force: true });
+      if (!known) removeTreeSync(folder);
       throw error;
     }
     return id;
@@ -115,7 +115,7 @@ export class PodSandboxes {
     await readGroup(this.folder(id))?.end(this.#dependencies.clock);
     await this.#dependencies.network.detach(this.#place(sandbox), addressesOf(sandbox));
     await removeUserNamespace(id);
-    rmSync(this.folder(id), { recursive: true, force: true });
+    removeTreeSync(this.folder(id));
     this.#all.delete(id);
   }
 
@@ -174,7 +174,7 @@ export class PodSandboxes {
       // The sandbox was never completely created, so it contains no container.
       await network.detach({ id, folder, config: NO_POD }, []);
       await removeUserNamespace(id);
-      rmSync(folder, { recursive: true, force: true });
+      removeTreeSync(folder);
       return;
     }
     const isReady = await network.resume(this.#place(sandbox), addressesOf(sandbox));

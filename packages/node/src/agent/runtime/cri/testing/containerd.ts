@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Duplex } from "node:stream";
 import { delay } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import type { CgroupFacts } from "../../cgroups/find-cgroups.js";
 import type { StreamDialler } from "../streaming-client.js";
 import { TEST_IMAGE, writeTestImages } from "./test-images.js";
@@ -78,7 +78,7 @@ export async function startContainerd(): Promise<TestContainerd> {
   const close = async (): Promise<void> => {
     machine.stdin.end();
     await ended;
-    rmSync(folder, { recursive: true, force: true });
+    removeTreeSync(folder);
   };
   const answers = machine.stdout.setEncoding("utf8");
   /** Resolves when the machine has carried out the command. */

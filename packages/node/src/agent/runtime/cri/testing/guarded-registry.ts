@@ -2,11 +2,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import http from "node:http";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import { buildImage } from "../../../../images/archive/build-image.js";
 import { pushImage } from "../../../../images/push/push-image.js";
 import { type RunningRegistry, startRegistry } from "../../../../images/registry/start-registry.js";
@@ -67,7 +67,7 @@ export async function startAuthenticatedRegistry(
       door.closeAllConnections();
       door.close();
       await registry.close();
-      rmSync(folder, { recursive: true });
+      removeTreeSync(folder);
     },
   };
 }

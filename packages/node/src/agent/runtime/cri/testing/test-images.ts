@@ -3,18 +3,11 @@
  * tools.
  */
 import { spawnSync } from "node:child_process";
-import {
-  copyFileSync,
-  createWriteStream,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  symlinkSync,
-} from "node:fs";
+import { copyFileSync, createWriteStream, mkdirSync, mkdtempSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { realClock } from "@sagong/base/real";
+import { realClock, removeTreeSync } from "@sagong/base/real";
 import { buildImage } from "../../../../images/archive/build-image.js";
 import { saveArchive } from "../../../../images/archive/save-archive.js";
 import { ImageStore } from "../../../../images/store/image-store.js";
@@ -31,7 +24,7 @@ export async function writeTestImages(path: string): Promise<void> {
     const image = await buildTestImage(store, join(folder, "root"));
     await pipeline(saveArchive(store, [image]), createWriteStream(path));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeTreeSync(folder);
   }
 }
 

@@ -3,8 +3,8 @@
  * always complete, because it is renamed after unpacking.
  */
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { removeTree } from "@sagong/base/real";
 import { digestOf } from "../../../../images/format/digest.js";
 import type { ImageStore, OpenedImage } from "../../../../images/store/image-store.js";
 import { unpackForOverlay } from "../../../../images/unpack/unpack-image.js";
@@ -51,7 +51,7 @@ export class LayerFolders {
       const folder = join(this.#dir, name);
       const isComing = [...this.#unpacking.keys()].some((one) => name.startsWith(one));
       if (kept.has(name) || inUse.has(folder) || isComing) continue;
-      await rm(folder, { recursive: true, force: true });
+      await removeTree(folder);
     }
   }
 }

@@ -2,7 +2,7 @@
  * The root user of a user namespace cannot lift a mount's restrictions (mount_namespaces(7)). A
  * folder from such a mount can only be mounted elsewhere with the same restrictions.
  */
-import { parseMountTable } from "../../mount-table.js";
+import { parseMountTable } from "@sagong/base/real";
 
 const LOCKED: readonly string[] = ["nosuid", "nodev", "noexec", "ro"];
 

@@ -1,6 +1,6 @@
 /** Adapts containers to the user namespace of this agent. */
-import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { readIdMaps } from "@sagong/base/real";
+import { existsSync, realpathSync } from "node:fs";
+import { readIdMaps, readMountInfo } from "@sagong/base/real";
 import type { RuntimeSpec } from "../spec/runtime-spec.js";
 import { adaptToUserNamespace } from "./fit-spec.js";
 import { lockedOptions } from "./locked-options.js";
@@ -9,7 +9,7 @@ import { lockedOptions } from "./locked-options.js";
 export function adaptToAgentNamespace(spec: RuntimeSpec): RuntimeSpec {
   const ids = readIdMaps();
   if (!ids) return spec;
-  const mountInfo = readFileSync("/proc/self/mountinfo", "utf8");
+  const mountInfo = readMountInfo();
   const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
   return adaptToUserNamespace(spec, {
     ids,

@@ -18,6 +18,7 @@ import {
   statSync,
 } from "node:fs";
 import { setImmediate } from "node:timers/promises";
+import { checkNoMounts } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import { diskPath } from "../../../../images/tar/file-name.js";
 import {
@@ -144,5 +145,7 @@ function hasEntry(folder: number, name: string): boolean {
  */
 async function removeEntry(folder: number, name: string): Promise<void> {
   if (!hasEntry(folder, name)) return;
-  await runTool("rm", ["-rf", "--", `${fdPathOf(folder)}/${name}`], "", TOOL_TIMEOUT_MS);
+  const path = `${fdPathOf(folder)}/${name}`;
+  checkNoMounts(path);
+  await runTool("rm", ["-rf", "--", path], "", TOOL_TIMEOUT_MS);
 }

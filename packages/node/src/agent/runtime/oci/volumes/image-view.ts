@@ -4,9 +4,9 @@
  * even if the agent is killed.
  */
 import { spawn } from "node:child_process";
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readIdMaps } from "@sagong/base/real";
+import { readIdMaps, removeTreeSync } from "@sagong/base/real";
 import { ImageError } from "../../../../images/image-error.js";
 import { RootFolder } from "../../../../images/unpack/root-folder.js";
 
@@ -26,7 +26,7 @@ export async function withImageView(
   scratch: string,
   work: (findFolder: FindImageFolder) => Promise<void>,
 ): Promise<void> {
-  rmSync(scratch, { recursive: true, force: true });
+  removeTreeSync(scratch);
   for (const name of ["root", "empty"]) mkdirSync(join(scratch, name), { recursive: true });
   for (const [at, layer] of layers.entries()) symlinkSync(layer, join(scratch, String(at)));
   // An overlay without an upper folder needs at least two layers.

@@ -20,6 +20,7 @@ import {
   RegistrationService,
   type RegistrationStatus,
 } from "@sagong/api/gen/grpc/plugin-registration";
+import { removeTreeSync } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { createServer, implement, RpcError, StatusCode } from "@sagong/rpc";
 
@@ -179,7 +180,7 @@ function implementController(
     },
     deleteVolume: ({ volumeId }) => {
       find().calls.push(`delete ${volumeId}`);
-      rmSync(find().folderOf(volumeId), { recursive: true, force: true });
+      removeTreeSync(find().folderOf(volumeId));
       return {};
     },
     controllerPublishVolume: ({ volumeId, nodeId }) => {
@@ -208,7 +209,7 @@ function implementController(
     },
     deleteSnapshot: ({ snapshotId }) => {
       find().calls.push(`delete ${snapshotId}`);
-      rmSync(find().folderOf(snapshotId), { recursive: true, force: true });
+      removeTreeSync(find().folderOf(snapshotId));
       return {};
     },
     listSnapshots: ({ snapshotId }) =>
