@@ -193,6 +193,20 @@ it("a worker waits for the limit range that was written before its job (W2)", as
   expect(limits).toEqual({ cpu: "1", memory: "1Gi" });
 });
 
+it("a worker gives contended patches back, and each is stored once (W4)", async () => {
+  await post(MAPS, { metadata: { name: "busy", finalizers: ["a.example/first"] } });
+  const path = `${MAPS}/busy`;
+  const headers = { "content-type": "application/json-patch+json" };
+  const statuses = await Promise.all(
+    Array.from({ length: 50 }, async (_, i) => {
+      const body = [{ op: "add", path: "/metadata/finalizers/-", value: `a.example/n${i}` }];
+      return (await transport.send({ method: "PATCH", path, http: 2, headers, body })).status;
+    }),
+  );
+  expect(new Set(statuses)).toEqual(new Set([200]));
+  expect(at((await send({ path })).json(), "metadata.finalizers")).toHaveLength(51);
+});
+
 it("a dead worker fails its job, and is replaced after a minute (W3)", async () => {
   vi.spyOn(worker, "postMessage").mockImplementationOnce(() => void worker.terminate());
   expect((await post(MAPS, configMap("lost"))).status).toBe(500);

@@ -1,5 +1,5 @@
 /** The author and the options of a write, for all layers below the API. */
-import type { User } from "@sagong/api";
+import type { KubeObject, User } from "@sagong/api";
 import type { FieldValidation } from "@sagong/api/codec";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
 import type { WarningsAndAnnotations } from "./warnings-and-audit-annotations.js";
@@ -18,6 +18,13 @@ export interface WriteContext {
   readonly subresource: string | undefined;
   /** Collects warnings and audit annotations of admission. Undefined if nobody reads them. */
   readonly notes?: WarningsAndAnnotations;
+  /** Ends the waits and retries of a contended write. Default: only the request timeout does. */
+  readonly lifetime?: RequestLifetime | undefined;
+}
+
+export interface RequestLifetime {
+  /** Aborted when the request ends. Read it only when needed, because it is created on demand. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The server's own user. It has the same name as kube-apiserver's own client. */
@@ -50,4 +57,6 @@ export interface DeleteOptions {
   readonly resourceVersion?: string | undefined;
   /** Condition that is added to a pod's status before its deletion. */
   readonly condition?: PodCondition | undefined;
+  /** A precondition of the server itself. Throws if this state of the object must not be deleted. */
+  readonly check?: ((current: KubeObject) => void) | undefined;
 }

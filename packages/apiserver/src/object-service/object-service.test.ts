@@ -65,6 +65,23 @@ describe("createObjectService()", () => {
     await cluster.close();
   });
 
+  it("stops retrying a write when its call is cancelled", async () => {
+    const cluster = await openMemoryCluster({ clock });
+    onTestFinished(() => cluster.close());
+    const client = clientTo({ clientFor: () => cluster.client }, ALICE);
+    await client.create(CONFIG_MAPS, { metadata: KEY });
+    const abort = new AbortController();
+    cluster.storage.update = () => {
+      abort.abort(new Error("cancelled"));
+      return nextTurn(undefined);
+    };
+    const options = { type: "merge", signal: abort.signal } as const;
+    await expect(client.patch(CONFIG_MAPS, KEY, { data: { a: "1" } }, options)).rejects.toThrow(
+      "cancelled",
+    );
+    await expect.poll(() => cluster.registry.queues.has("/configmaps/default/a")).toBe(false);
+  });
+
   it("refuses an object and a patch that are nested too deep", async () => {
     const cluster = await openMemoryCluster({ clock });
     const client = clientTo({ clientFor: () => cluster.client }, ALICE);

@@ -106,13 +106,20 @@ export function createObjectService(
       server.handleUnary(call, (client) => server.get(request, client), isLeaseWrite(request)),
     list: (request, call) => server.list(request, call),
     watch: (request, call) => server.watch(request, call),
-    create: (request, call) => server.handleUnary(call, (client) => server.create(request, client)),
+    create: (request, call) =>
+      server.handleUnary(call, (client) => server.create(request, client, call)),
     update: (request, call) =>
-      server.handleUnary(call, (client) => server.update(request, client), isLeaseWrite(request)),
-    patch: (request, call) => server.handleUnary(call, (client) => server.patch(request, client)),
-    delete: (request, call) => server.handleUnary(call, (client) => server.delete(request, client)),
+      server.handleUnary(
+        call,
+        (client) => server.update(request, client, call),
+        isLeaseWrite(request),
+      ),
+    patch: (request, call) =>
+      server.handleUnary(call, (client) => server.patch(request, client, call)),
+    delete: (request, call) =>
+      server.handleUnary(call, (client) => server.delete(request, client, call)),
     createSubresource: (request, call) =>
-      server.handleUnary(call, (client) => server.createSubresource(request, client)),
+      server.handleUnary(call, (client) => server.createSubresource(request, client, call)),
     write: (request, call) => server.write(request, call),
     resources: (request, call) =>
       server.handleUnary(call, (client) => server.resources(request, client)),
@@ -153,7 +160,7 @@ class ObjectServer {
         this.#calls--;
       }
     } catch (error) {
-      throw this.#toRpcError(error);
+      throw this.#toRpcError(error === call.signal.reason ? callEndedError() : error);
     }
   }
 
@@ -262,40 +269,54 @@ class ObjectServer {
 
   // ── Writes ───────────────────────────────────────────────────────────────────────────────────
 
-  async create(request: CreateObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
+  async create(
+    request: CreateObjectRequest,
+    client: ObjectClient,
+    call: ServerCall,
+  ): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const object = parseObjectField(request.object, "object");
-    const created = await client.create(resource, object, writeOptions(request));
+    const created = await client.create(resource, object, writeOptions(request, call));
     return request.isUnread ? ObjectResponse.create() : this.#encodeResponse(created);
   }
 
   async update(
     request: UpdateObjectRequest,
     client: ObjectClient,
+    call: ServerCall,
     parsed?: KubeObject,
   ): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const object = parsed ?? parseObjectField(request.object, "object");
     const subresource = request.subresource || undefined;
-    const options = { ...writeOptions(request), subresource };
+    const options = { ...writeOptions(request, call), subresource };
     return this.#encodeResponse(await client.update(resource, object, options));
   }
 
-  async patch(request: PatchObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
+  async patch(
+    request: PatchObjectRequest,
+    client: ObjectClient,
+    call: ServerCall,
+  ): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
     const subresource = request.subresource || undefined;
     const patch = parseJsonField(request.patch, "patch");
     const { kind, force } = request;
-    const options = { ...writeOptions(request), subresource, type: patchTypeOf(kind), force };
+    const options = { ...writeOptions(request, call), subresource, type: patchTypeOf(kind), force };
     return this.#encodeResponse(await client.patch(resource, key, patch, options));
   }
 
-  async delete(request: DeleteObjectRequest, client: ObjectClient): Promise<DeleteObjectResponse> {
+  async delete(
+    request: DeleteObjectRequest,
+    client: ObjectClient,
+    call: ServerCall,
+  ): Promise<DeleteObjectResponse> {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
     const condition = conditionOf(request);
     await client.delete(resource, key, {
+      signal: call.signal,
       condition,
       gracePeriodSeconds: request.gracePeriodSeconds,
       propagationPolicy: propagationOf(request.propagationPolicy),
@@ -310,12 +331,13 @@ class ObjectServer {
   async createSubresource(
     request: CreateSubresourceRequest,
     client: ObjectClient,
+    call: ServerCall,
   ): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
     const { subresource } = request;
     const body = parseObjectField(request.body, "body");
-    const options = writeOptions(request);
+    const options = writeOptions(request, call);
     return this.#encodeResponse(
       await client.createSubresource(resource, key, subresource, body, options),
     );
@@ -349,41 +371,42 @@ class ObjectServer {
       const client = await this.#clientOf(call);
       await this.#pauseBatched();
       if (call.signal.aborted) throw callEndedError();
-      const { bytes, run } = this.#prepare(write, client);
+      const { bytes, run } = this.#prepare(write, client, call);
       await window.enter(index, bytes);
       return WriteObjectAnswer.create({ index, object: (await run()).object });
     } catch (error) {
-      return WriteObjectAnswer.create({
-        index,
-        status: toJsonBytes(this.#toApiError(error).toStatus()),
-      });
+      const refusal = error === call.signal.reason ? callEndedError() : this.#toApiError(error);
+      return WriteObjectAnswer.create({ index, status: toJsonBytes(refusal.toStatus()) });
     } finally {
       window.finish();
     }
   }
 
-  #prepare(write: ObjectWrite["write"], client: ObjectClient): PreparedWrite {
+  #prepare(write: ObjectWrite["write"], client: ObjectClient, call: ServerCall): PreparedWrite {
     switch (write?.kind) {
       case "create":
-        return { bytes: write.value.object.length, run: () => this.create(write.value, client) };
+        return {
+          bytes: write.value.object.length,
+          run: () => this.create(write.value, client, call),
+        };
       case "update": {
         const { resource, object: sent } = write.value;
         const object = parseObjectField(sent, "object");
         const bytes = Math.max(sent.length, this.#storedBytes({ resource, key: object.metadata }));
-        return { bytes, run: () => this.update(write.value, client, object) };
+        return { bytes, run: () => this.update(write.value, client, call, object) };
       }
       case "patch": {
         const bytes = write.value.patch.length + this.#storedBytes(write.value);
-        return { bytes, run: () => this.patch(write.value, client) };
+        return { bytes, run: () => this.patch(write.value, client, call) };
       }
       case "createSubresource": {
         const bytes = write.value.body.length + this.#storedBytes(write.value);
-        return { bytes, run: () => this.createSubresource(write.value, client) };
+        return { bytes, run: () => this.createSubresource(write.value, client, call) };
       }
       case "delete":
         return {
           bytes: this.#storedBytes(write.value),
-          run: () => this.delete(write.value, client).then(() => ObjectResponse.create()),
+          run: () => this.delete(write.value, client, call).then(() => ObjectResponse.create()),
         };
       case undefined:
         throw badRequest("writes: Required value: expected a create, update, patch or delete");

@@ -9,7 +9,7 @@ import {
   type ResourceName,
 } from "@sagong/api/gen/grpc/object";
 import { isRecord } from "@sagong/base";
-import type { PatchOptions } from "@sagong/client";
+import type { PatchOptions, WriteOptions } from "@sagong/client";
 import { fromJsonBytes } from "@sagong/client/grpc";
 
 export function resourceOf(name: ResourceName | undefined): Resource {
@@ -42,14 +42,11 @@ export function parseObjectField(bytes: Uint8Array, field: string): KubeObject {
   return { ...tree, metadata } as KubeObject; // The checks above guarantee this.
 }
 
-export function writeOptions(request: {
-  readonly fieldManager: string;
-  readonly dryRun: boolean;
-}): {
-  readonly fieldManager: string | undefined;
-  readonly dryRun: boolean;
-} {
-  return { fieldManager: request.fieldManager || undefined, dryRun: request.dryRun };
+export function writeOptions(
+  request: { readonly fieldManager: string; readonly dryRun: boolean },
+  { signal }: { readonly signal: AbortSignal },
+): WriteOptions {
+  return { fieldManager: request.fieldManager || undefined, dryRun: request.dryRun, signal };
 }
 
 export function conditionOf({

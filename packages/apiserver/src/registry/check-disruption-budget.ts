@@ -9,7 +9,7 @@ import { hasEnded, isReady } from "@sagong/api/types";
 /** The condition under which the pod may be deleted. */
 export type EvictionCondition =
   | { readonly type: "free" }
-  /** The pod must be unchanged. If it became ready, a budget would apply. */
+  /** The pod's health must be unchanged. If it became ready, a budget would apply. */
   | { readonly type: "unchanged" }
   /** The caller must first use up one of the budget's disruptions with `withRecordedDisruption`. */
   | { readonly type: "budget"; readonly budget: PodDisruptionBudget };

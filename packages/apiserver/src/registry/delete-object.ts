@@ -36,6 +36,7 @@ export function deleteObject(
   return guaranteedUpdate(deletion, dependencies, async (stored, isLatest) => {
     const before = withResourceVersion(stored).object;
     checkPreconditions(kind, before, options);
+    options.check?.(before);
     const request = { kind, context, object: before, before, deletion: options };
     const admitted = { ...request, operation: "delete" } as const;
     await dependencies.admission.admit(admitted, dependencies);

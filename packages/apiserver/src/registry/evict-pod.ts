@@ -4,17 +4,16 @@
  *
  * EP1 A disruption is taken from the budget by compare-and-set before the pod is deleted. Therefore
  *     concurrent evictions never exceed the budget.
+ * EP2 A pod that needs no disruption, for example an unready one, is deleted only in such a state.
  */
-import { isApiError, keyOf, type KubeObject } from "@sagong/api";
+import { conflict, isApiError, keyOf, type KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Preconditions } from "@sagong/api/gen/meta-v1";
 import type { Eviction, PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { type KindDefinition, POD_DISRUPTION_BUDGET, withCondition } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { delay } from "@sagong/base";
 import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
 import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.js";
-import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget } from "./write-object.js";
 import type { WriteSubject } from "./write-verbs.js";
 
@@ -26,10 +25,10 @@ const EVICTED = {
 };
 const BUDGETS = POD_DISRUPTION_BUDGET as KindDefinition; // The type is not needed here.
 /**
- * Pause between attempts. A drain evicts all pods of a node at the same time, and many of them may
- * have the same budget.
+ * Maximum evaluations of one eviction, as in kube-apiserver. Concurrent writes need another one only
+ * if they delete the budget, or if the pod now needs a disruption.
  */
-const PAUSE_MS = 100;
+const MAX_EVALUATIONS = 20;
 
 export async function evictPod(
   subject: WriteSubject,
@@ -40,58 +39,47 @@ export async function evictPod(
   const { dryRun = [], preconditions = {}, ...options } = deleteOptions;
   const context = { ...subject.context, dryRun: subject.context.dryRun || dryRun.length > 0 };
   const evicted = { ...subject, context };
-  for (let attempt = 1; ; attempt++) {
-    const pod = (await target.registry.get(subject.kind, subject.key)) as Pod; // The subresource belongs to pods.
-    const mustBeUnchanged = await reserveDisruption(pod, evicted, target);
-    const isPinned = mustBeUnchanged && preconditions.resourceVersion === undefined;
-    const { resourceVersion } = isPinned ? pod.metadata : preconditions;
+  const { kind, key } = subject;
+  for (let evaluation = 1; evaluation <= MAX_EVALUATIONS; evaluation++) {
+    const pod = (await target.registry.get(kind, key)) as Pod; // The subresource belongs to pods.
+    const { items } = await target.registry.list(BUDGETS, { namespace: key.namespace });
+    const budgets = items as readonly PodDisruptionBudget[]; // The list contains this kind.
+    const leave = checkDisruptionBudget(pod, budgets);
+    if (leave.type === "budget" && !(await reserveDisruption(leave.budget, evicted, target)))
+      continue;
+    const outdated = conflict(kind, key.name);
+    const check = (current: KubeObject): void => {
+      if (leave.type !== "unchanged") return;
+      if (checkDisruptionBudget(current as Pod, budgets).type === "budget") throw outdated; // EP2
+    };
     try {
-      return await removePod(
-        evicted,
-        { options, preconditions: { ...preconditions, resourceVersion } },
-        target,
-      );
+      return await removePod(evicted, { options: { ...options, check }, preconditions }, target);
     } catch (error) {
-      if (!isPinned || !isApiError(error, "Conflict") || attempt === MAX_ATTEMPTS) throw error;
+      if (error !== outdated) throw error;
     }
   }
+  throw conflict(kind, key.name);
 }
 
-/**
- * Resolves when the pod may be evicted. The result says whether the eviction requires an unchanged
- * pod. Rejects with `ApiError`.
- */
+/** Resolves with false if the budget was deleted. Rejects with `ApiError` if it allows no disruption. */
 async function reserveDisruption(
-  pod: Pod,
-  { context: { dryRun } }: WriteSubject,
+  budget: PodDisruptionBudget,
+  { key, context: { dryRun, lifetime } }: WriteSubject,
   { registry, clock }: WriteTarget,
 ): Promise<boolean> {
-  const { namespace, name = "" } = pod.metadata;
-  for (let attempt = 1; ; attempt++) {
-    const { items } = await registry.list(BUDGETS, { namespace });
-    const leave = checkDisruptionBudget(pod, items as readonly PodDisruptionBudget[]); // The list contains this kind.
-    if (leave.type !== "budget") return leave.type === "unchanged";
-    try {
-      await registry.change({
-        kind: BUDGETS,
-        key: keyOf(leave.budget),
-        context: { ...SERVER_CONTEXT, dryRun, subresource: "status" },
-        rules: "status",
-        change: (before) => {
-          const taken = withRecordedDisruption(
-            before as PodDisruptionBudget,
-            name,
-            timeText(clock.wallMs()),
-          );
-          return { ...taken, metadata: { ...taken.metadata, resourceVersion: undefined } };
-        },
-      });
-      return false;
-    } catch (error) {
-      // The budget has changed or was deleted. Evaluate the eviction again.
-      if (!isApiError(error, "Conflict", "NotFound") || attempt === MAX_ATTEMPTS) throw error;
-      await delay(clock, PAUSE_MS);
-    }
+  try {
+    await registry.change({
+      kind: BUDGETS,
+      key: keyOf(budget),
+      context: { ...SERVER_CONTEXT, dryRun, lifetime, subresource: "status" },
+      rules: "status",
+      change: (before) =>
+        withRecordedDisruption(before as PodDisruptionBudget, key.name, timeText(clock.wallMs())), // The kind determines the type.
+    });
+    return true;
+  } catch (error) {
+    if (!isApiError(error, "NotFound")) throw error;
+    return false;
   }
 }
 
@@ -114,6 +102,7 @@ async function removePod(
     context,
     rules: "none",
     change: (before) => {
+      options.check?.(before);
       const pod = withCondition(before as Pod, EVICTED, nowText); // The kind is Pod.
       const { uid = pod.metadata.uid, resourceVersion } = preconditions;
       return { ...pod, metadata: { ...pod.metadata, uid, resourceVersion } };

@@ -1,11 +1,13 @@
 import { ApiError, CONFIG_MAPS, conflict, type KubeObject, ResourceCatalogue } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
+import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "../admission/write-context.js";
 import type { StorageEntry } from "../storage/storage.js";
 import { guaranteedUpdate, type TryUpdate } from "./guaranteed-update.js";
 import { ObjectCache } from "./object-cache.js";
 import type { WriteDependencies } from "./write-dependencies.js";
+import { WriteQueues } from "./write-queues.js";
 
 const KIND = new ResourceCatalogue().find(CONFIG_MAPS) as KindDefinition; // The kind is stored.
 const key = { namespace: "default", name: "a" };
@@ -17,6 +19,7 @@ const entryWithVersion = (version: number): StorageEntry => ({
 /** The cache has version 1, the store version 2. */
 function runUpdate(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {
   const dependencies = {
+    queues: new WriteQueues(new VirtualClock()),
     getCached: async () => entryWithVersion(1),
     storageOf: () => ({ get: async () => entryWithVersion(2) }),
   } as unknown as WriteDependencies; // The test uses no other dependencies.

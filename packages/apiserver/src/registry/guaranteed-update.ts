@@ -2,19 +2,15 @@
  * Updates stored objects, like kube-apiserver's GuaranteedUpdate. The first attempt uses the cached
  * object, and later attempts read the store. A write succeeds only if the version that it is based
  * on is current. Errors and no-op results from a cached object are ignored, because it may be
- * stale. update-object.ts checks the client's resourceVersion.
+ * stale. update-object.ts checks the client's resourceVersion. write-queues.ts orders the attempts.
  */
-import {
-  conflict,
-  isApiError,
-  type KubeObject,
-  type ObjectKey,
-  type StatusReason,
-} from "@sagong/api";
+import { isApiError, type KubeObject, type ObjectKey, type StatusReason } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
+import { assertDefined } from "@sagong/base";
 import type { WriteContext } from "../admission/write-context.js";
+import { objectKey } from "../storage/key-path.js";
 import type { StorageEntry } from "../storage/storage.js";
-import { getStoredOrThrow, MAX_ATTEMPTS, type WriteDependencies } from "./write-dependencies.js";
+import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
 
 export interface UpdateTarget {
   readonly kind: KindDefinition;
@@ -46,26 +42,27 @@ const REFUSALS: readonly StatusReason[] = [
 ];
 
 /**
- * Rejects with `ApiError`: NotFound if the object does not exist, Conflict if every attempt
- * conflicts with another write.
+ * Rejects with `ApiError`: NotFound if the object does not exist, Timeout if the request ends
+ * before an attempt succeeds.
  */
-export async function guaranteedUpdate(
+export function guaranteedUpdate(
   { kind, key, context }: UpdateTarget,
   dependencies: WriteDependencies,
   changeFrom: TryUpdate,
 ): Promise<KubeObject> {
-  const known = context.dryRun ? undefined : await dependencies.getCached(kind, key);
-  if (known) {
+  const tryLatest = async (): Promise<KubeObject | undefined> =>
+    changeFrom(await getStoredOrThrow(kind, key, dependencies), true);
+  // A dry run stores nothing, so it cannot conflict.
+  if (context.dryRun)
+    return tryLatest().then((changed) => assertDefined(changed, "the result of a dry run"));
+  return dependencies.queues.run(objectKey(kind, key), context.lifetime, async (isRetry) => {
+    const known = isRetry ? undefined : await dependencies.getCached(kind, key);
     try {
-      const changed = await changeFrom(known, false);
+      const changed = known && (await changeFrom(known, false));
       if (changed) return changed;
     } catch (error) {
       if (!isApiError(error, ...REFUSALS)) throw error;
     }
-  }
-  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    const changed = await changeFrom(await getStoredOrThrow(kind, key, dependencies), true);
-    if (changed) return changed;
-  }
-  throw conflict(kind, key.name);
+    return tryLatest();
+  });
 }

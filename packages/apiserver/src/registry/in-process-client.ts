@@ -231,7 +231,7 @@ export class InProcessClient implements ObjectClient {
     const { fieldManager = managerOfUser(sender) } = options;
     signal?.throwIfAborted();
     const isApply = content.verb === "apply";
-    const author = { user, fieldManager, isApply } as const;
+    const author = { user, fieldManager, isApply, lifetime: options } as const;
     const context = { ...author, dryRun, subresource, fieldValidation: "Ignore" } as const;
     const kind = this.#findServed(resource);
     return (await writeObject({ kind, key, content, context }, this.#dependencies)).object;

@@ -1,76 +1,19 @@
 import { randomUUID } from "node:crypto";
 import { isApiError, NAMESPACES, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
-import { type Random, randomBelow, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
+import { randomBelow, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { ControllerContext } from "@sagong/client/controller";
 import { ResourceQuotaController } from "@sagong/controllers";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { awaitWithClock, waitRandomTurns, withRandomDelays } from "../../test/random-delays.js";
 import { InProcessClient } from "./in-process-client.js";
 import { MemoryStorage } from "../storage/memory-storage.js";
-import type { Storage, StorageWatch } from "../storage/storage.js";
 import { Registry } from "./registry.js";
 
 const KEY = { namespace: "default", name: "team" };
 const LIMIT = 4;
 const AT_ONCE = { gracePeriodSeconds: 0 };
-
-/** Waits for a random number of event loop turns, so that other tasks continue. */
-async function waitRandomTurns(random: Random, most: number): Promise<void> {
-  for (let turns = randomBelow(random, most + 1); turns > 0; turns--)
-    await new Promise((resolve) => setImmediate(resolve));
-}
-
-const MAX_TURNS = 100_000;
-
-/** Awaits `promise` while advancing the clock by one millisecond per event loop turn. */
-async function awaitWithClock<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
-  let isSettled = false;
-  const settled = promise.finally(() => {
-    isSettled = true;
-  });
-  settled.catch(() => {}); // The caller gets the error below.
-  for (let turns = 0; !isSettled; turns++) {
-    if (turns > MAX_TURNS) throw new Error("it never ended");
-    await new Promise((resolve) => setImmediate(resolve));
-    clock.advance(1);
-  }
-  return settled;
-}
-
-/** The storage as seen by one of several API servers: responses and changes arrive late. */
-function withRandomDelays(storage: Storage, random: Random): Storage {
-  const runWithRandomDelay = async <T>(act: () => Promise<T>): Promise<T> => {
-    await waitRandomTurns(random, 3);
-    const result = await act();
-    await waitRandomTurns(random, 3);
-    return result;
-  };
-  const watch = (...asked: Parameters<Storage["watch"]>): StorageWatch => {
-    const changes = storage.watch(...asked);
-    async function* delayedChanges() {
-      for await (const batch of changes) {
-        await waitRandomTurns(random, 12);
-        yield batch;
-      }
-    }
-    return {
-      [Symbol.asyncIterator]: delayedChanges,
-      requestProgress: () => changes.requestProgress(),
-    };
-  };
-  return {
-    get: (...asked) => runWithRandomDelay(() => storage.get(...asked)),
-    list: (...asked) => runWithRandomDelay(() => storage.list(...asked)),
-    create: (...asked) => runWithRandomDelay(() => storage.create(...asked)),
-    update: (...asked) => runWithRandomDelay(() => storage.update(...asked)),
-    delete: (...asked) => runWithRandomDelay(() => storage.delete(...asked)),
-    commit: (...asked) => runWithRandomDelay(() => storage.commit(...asked)),
-    currentVersion: () => runWithRandomDelay(() => storage.currentVersion()),
-    supportsProgressRequests: () => storage.supportsProgressRequests(),
-    watch,
-  };
-}
 
 it("concurrent creates on several API servers use the whole quota and never exceed it", async () => {
   const schema = loadSchema();

@@ -6,7 +6,7 @@
  *     uses nothing.
  * QC2 In a namespace without quotas, the only cost is one lookup in memory.
  */
-import { ApiError, conflict, keyOf, type KubeObject } from "@sagong/api";
+import { ApiError, keyOf, type KubeObject } from "@sagong/api";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { type KindDefinition, RESOURCE_QUOTA } from "@sagong/api/kinds";
 import type { AdmissionRequest } from "../admission/admission.js";
@@ -16,6 +16,7 @@ import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { StorageChange } from "../storage/storage.js";
 import { withoutResourceVersion } from "../storage/stored-form.js";
 import { type CountDependencies, computeNewQuotaStatus } from "./count-pending-quota.js";
+import type { WriteQueues } from "./write-queues.js";
 
 export interface QuotaChargesDependencies extends CountDependencies {
   /**
@@ -25,6 +26,7 @@ export interface QuotaChargesDependencies extends CountDependencies {
   readonly listOf: (kind: KindDefinition, namespace: string) => Promise<readonly KubeObject[]>;
   /** Whether the admission plug-in ResourceQuota is enabled. */
   readonly isOn: boolean;
+  readonly queues: WriteQueues;
 }
 
 /**
@@ -33,23 +35,15 @@ export interface QuotaChargesDependencies extends CountDependencies {
  */
 export type ChargedWrite = (beside: readonly StorageChange[]) => Promise<KubeObject | undefined>;
 
-/** The queue of a namespace. Its writes run one after the other, so that they do not conflict with each other. */
-interface NamespaceQueue {
-  last: Promise<unknown>;
-  /** Quotas by uid, as this queue's last write left them. The cache may not show this state yet. */
-  readonly charged: Map<string | undefined, ResourceQuota>;
-}
+/** Quotas by uid, as this server last wrote or read them. The cache may not show this state yet. */
+type RecentQuotas = Map<string | undefined, ResourceQuota>;
 
 const QUOTAS = RESOURCE_QUOTA as KindDefinition; // The store does not need the type.
-/**
- * Maximum attempts of a write that conflicts with other API servers. After that, the client is
- * asked to retry.
- */
-const MAX_ATTEMPTS = 20;
 
 export class QuotaCharger {
   readonly #dependencies: QuotaChargesDependencies;
-  readonly #queues = new Map<string, NamespaceQueue>();
+  /** One entry for each namespace with writes in its queue. */
+  readonly #recent = new Map<string, RecentQuotas>();
 
   constructor(dependencies: QuotaChargesDependencies) {
     this.#dependencies = dependencies;
@@ -62,28 +56,16 @@ export class QuotaCharger {
     if (!isCharged || namespace === undefined) return write([]);
     if (!mayIncreaseUsage(request) || (await this.#cachedQuotas(namespace)).length === 0)
       return write([]);
-    const line = this.#queues.get(namespace) ?? { last: Promise.resolve(), charged: new Map() };
-    this.#queues.set(namespace, line);
-    const turn = line.last.then(() => this.#chargeAndWrite(request, write, line));
-    const ended = turn.catch(() => {}); // The caller gets the error from `turn`.
-    line.last = ended;
-    try {
-      return await turn;
-    } finally {
-      if (line.last === ended) this.#queues.delete(namespace);
-    }
-  }
-
-  async #chargeAndWrite(
-    request: AdmissionRequest,
-    write: ChargedWrite,
-    { charged }: NamespaceQueue,
-  ): Promise<KubeObject | undefined> {
-    const { namespace = "" } = request.object.metadata;
-    let quotas: readonly ResourceQuota[] = (await this.#cachedQuotas(namespace)).map((quota) =>
-      pickNewerQuota(quota, charged),
-    );
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    const { queues } = this.#dependencies;
+    const key = resourcePrefix(QUOTAS, namespace);
+    const recent: RecentQuotas = this.#recent.get(key) ?? new Map();
+    this.#recent.set(key, recent);
+    let latest: readonly ResourceQuota[] | undefined;
+    const attempt = async (): Promise<
+      { readonly written?: KubeObject | undefined } | undefined
+    > => {
+      const known = latest ?? (await this.#cachedQuotas(namespace));
+      const quotas = known.map((quota) => pickNewerQuota(quota, recent));
       const counted = await Promise.all(
         quotas.map((quota) => computeNewQuotaStatus(quota, request.kind, this.#dependencies)),
       );
@@ -91,18 +73,21 @@ export class QuotaCharger {
       if ("charged" in charge) {
         const beside = request.context.dryRun ? [] : charge.charged;
         const written = await write(beside.map(changeOf));
-        if (written) cacheQuotas(charged, beside, written);
-        if (written || beside.length === 0) return written;
+        if (written) cacheQuotas(recent, beside, written);
+        if (written || beside.length === 0) return { written };
       }
       // The cached quotas may be outdated: other writes may have changed the usage in either direction.
-      const latest = await this.#readQuotas(namespace);
-      if (haveSameVersions(latest, quotas)) {
-        if ("refusal" in charge) throw charge.refusal;
-        return undefined; // The quotas were current, so the object itself has changed.
-      }
-      quotas = latest;
+      latest = await this.#readQuotas(namespace);
+      for (const quota of latest) recent.set(quota.metadata.uid, quota);
+      if (!haveSameVersions(latest, quotas)) return undefined;
+      if ("refusal" in charge) throw charge.refusal;
+      return { written: undefined }; // The quotas were current, so the object itself has changed.
+    };
+    try {
+      return (await queues.run(key, request.context.lifetime, attempt)).written;
+    } finally {
+      if (!queues.has(key)) this.#recent.delete(key);
     }
-    throw conflict(QUOTAS, quotas[0]?.metadata.name ?? "");
   }
 
   #cachedQuotas(namespace: string): Promise<readonly ResourceQuota[]> {
@@ -131,14 +116,14 @@ function tryCharge(
   }
 }
 
-function pickNewerQuota(quota: ResourceQuota, charged: NamespaceQueue["charged"]): ResourceQuota {
-  const own = charged.get(quota.metadata.uid);
+function pickNewerQuota(quota: ResourceQuota, recent: RecentQuotas): ResourceQuota {
+  const own = recent.get(quota.metadata.uid);
   return own && versionOf(own) > versionOf(quota) ? own : quota;
 }
 
 /** Caches the quotas. They get the version of the object that was written with them. */
 function cacheQuotas(
-  known: NamespaceQueue["charged"],
+  known: RecentQuotas,
   quotas: readonly ResourceQuota[],
   { metadata: { resourceVersion } }: KubeObject,
 ): void {

@@ -66,6 +66,7 @@ import {
   type WatchQuery,
 } from "./watch-objects.js";
 import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
+import { WriteQueues } from "./write-queues.js";
 
 export interface RegistryDependencies {
   readonly schema: Schema;
@@ -99,6 +100,8 @@ export interface RegistryDependencies {
   readonly pause?: Pause;
   /** Number of decoded objects per watch cache. Simulations lower it. */
   readonly maxDecoded?: number | undefined;
+  /** Maximum time for which a write is retried. Default: one minute. */
+  readonly requestTimeoutMs?: number | undefined;
 }
 
 const NONE: readonly never[] = [];
@@ -119,6 +122,7 @@ export class Registry {
   readonly authorizer: Authorizer;
   readonly pause: Pause;
   readonly visibleVersions: VisibleVersions;
+  readonly queues: WriteQueues;
   readonly #dependencies: RegistryDependencies;
   readonly #parent: Registry | undefined;
   readonly #writes: WriteDependencies;
@@ -141,6 +145,7 @@ export class Registry {
     this.catalogue = dependencies.catalogue ?? new ResourceCatalogue();
     this.authorizer = dependencies.authorizer ?? ALLOW_ALL;
     this.pause = dependencies.pause ?? NO_PAUSE;
+    this.queues = new WriteQueues(dependencies.clock, dependencies.requestTimeoutMs);
     this.ownership = new FieldOwnership(dependencies.schema, this.catalogue, this.pause);
     const { namespaceCreatedAt = () => Promise.resolve(0) } = dependencies;
     this.visibleVersions = new VisibleVersions(this.authorizer, namespaceCreatedAt);
@@ -155,7 +160,9 @@ export class Registry {
       ownership: this.ownership,
       pause: this.pause,
       storageOf: (kind) => this.#storageOf(kind),
+      queues: this.queues,
       quotas: new QuotaCharger({
+        queues: this.queues,
         storageOf: (kind) => this.#storageOf(kind),
         listOf: (kind, namespace) => this.#listCached(kind, namespace),
         catalogue: this.catalogue,

@@ -68,7 +68,7 @@ export async function serverSideApply(
     const named = { ...object, metadata: { ...metadata, ...key } };
     return createTopLevelObject(subject, { object: named, warnings }, target);
   };
-  return updateOrCreate(subject, update, create);
+  return updateOrCreate(subject, update, create, target);
 }
 
 const NOTHING: KubeObject = { metadata: {} };

@@ -83,11 +83,9 @@ export function updateObject(
       return fromStored(kind, withResourceVersion({ object: next, version: gone }).object);
     }
     await pause();
-    const written = await dependencies.quotas.write(admitted, (beside) =>
+    return dependencies.quotas.write(admitted, (beside) =>
       replaceStored({ kind, context, stored, next }, beside, dependencies),
     );
-    if (!written && given.metadata.resourceVersion) throw conflict(kind, key.name);
-    return written;
   });
 }
 

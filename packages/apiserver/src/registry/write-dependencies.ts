@@ -18,6 +18,7 @@ import { objectKey } from "../storage/key-path.js";
 import type { Storage, StorageEntry } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
 import type { QuotaCharger } from "./quota-charges.js";
+import type { WriteQueues } from "./write-queues.js";
 
 export interface WriteDependencies extends AdmissionReader {
   readonly admission: AdmissionChain;
@@ -27,6 +28,7 @@ export interface WriteDependencies extends AdmissionReader {
   /** The storage with all objects of the kind converted to the current form. */
   readonly storageOf: (kind: KindDefinition) => Storage;
   readonly quotas: QuotaCharger;
+  readonly queues: WriteQueues;
   /**
    * Returns a cached object, or undefined if it is not cached. Only for writes that name the
    * version that they are based on.
@@ -39,12 +41,6 @@ export interface WriteDependencies extends AdmissionReader {
   /** Returns a random RFC 9562 UUID. */
   readonly newUid: () => string;
 }
-
-/**
- * Maximum attempts of a write that conflicts with other writes. After that, the client is asked to
- * retry.
- */
-export const MAX_ATTEMPTS = 20;
 
 /** Rejects with `ApiError` NotFound. */
 export async function getStoredOrThrow(

@@ -5,7 +5,6 @@
 import {
   ApiError,
   badRequest,
-  conflict,
   invalid,
   isApiError,
   type KubeObject,
@@ -25,9 +24,9 @@ import {
 } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
+import { objectKey } from "../storage/key-path.js";
 import { evictPod } from "./evict-pod.js";
 import type { SubresourceAccess } from "./subresource-access.js";
-import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget, WriteResult } from "./write-object.js";
 
 export interface WriteSubject {
@@ -130,7 +129,7 @@ export async function handlePut(
     await authorizeCreate(subject, target);
     return createTopLevelObject(subject, { object: { ...given, metadata }, warnings }, target);
   };
-  return updateOrCreate(subject, update, create);
+  return updateOrCreate(subject, update, create, target);
 }
 
 /**
@@ -148,23 +147,33 @@ export async function authorizeCreate(
 
 /** Updates or creates the object. Retries if other clients delete or create it in between. */
 export async function updateOrCreate(
-  { kind, key }: WriteSubject,
+  { kind, key, context }: WriteSubject,
   update: () => Promise<WriteResult>,
   create: () => Promise<WriteResult>,
+  { registry }: WriteTarget,
 ): Promise<WriteResult> {
-  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+  // Admission may give the same reasons for other objects. A retry would not help then.
+  const isAboutObject = (error: unknown, reason: "AlreadyExists" | "NotFound"): boolean =>
+    isApiError(error, reason) &&
+    error.details?.kind === kind.resource &&
+    error.details.name === key.name;
+  const attempt = async (): Promise<WriteResult | undefined> => {
     try {
       return await update();
     } catch (error) {
-      if (!isApiError(error, "NotFound")) throw error;
+      if (!isAboutObject(error, "NotFound")) throw error;
     }
     try {
       return await create();
     } catch (error) {
-      if (!isApiError(error, "AlreadyExists")) throw error;
+      if (!isAboutObject(error, "AlreadyExists")) throw error;
+      return undefined;
     }
-  }
-  throw conflict(kind, key.name);
+  };
+  return (
+    (await attempt()) ??
+    registry.queues.run(`the creation of ${objectKey(kind, key)}`, context.lifetime, attempt)
+  );
 }
 
 export async function patchObjectOrSubresource(

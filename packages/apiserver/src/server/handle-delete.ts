@@ -101,7 +101,7 @@ async function deleteOne(
   { options, dryRun }: ParsedDeleteOptions,
 ): Promise<KubeObject> {
   const { resource: kind, user, server, notes } = call;
-  const context = { ...SERVER_CONTEXT, user, dryRun, notes };
+  const context = { ...SERVER_CONTEXT, user, dryRun, notes, lifetime: call };
   const content = { verb: "delete", options } as const;
   const { object } = await awaitAndSendWarnings(
     call,

@@ -3,9 +3,6 @@ import { ApiError, badRequest } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { RequestUrl } from "./request-info.js";
 
-/** Default of kube-apiserver's --request-timeout. */
-export const REQUEST_TIMEOUT_MS = 60_000;
-
 const UNITS_MS: Readonly<Record<string, number>> = {
   ns: 1e-6,
   us: 1e-3,

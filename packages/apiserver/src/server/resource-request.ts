@@ -100,10 +100,11 @@ export function parseIntegerParameter(url: RequestUrl, name: string): number | u
  * verb's options object would give.
  */
 export function parseWriteOptions(
-  { url, user, info, request, notes }: ApiCall,
+  call: ApiCall,
   kind: "CreateOptions" | "PatchOptions" | "UpdateOptions",
   isApply = false,
 ): WriteContext {
+  const { url, user, info, request, notes } = call;
   const errors = new FieldErrors();
   const dryRun = url.searchParams.getAll("dryRun").filter((value) => value !== "");
   const fieldManager = url.searchParams.get("fieldManager") ?? "";
@@ -124,6 +125,7 @@ export function parseWriteOptions(
     fieldValidation: fieldValidation ?? "Warn",
     subresource: info.subresource,
     notes,
+    lifetime: call,
   };
 }
 

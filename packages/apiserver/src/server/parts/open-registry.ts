@@ -56,6 +56,7 @@ export async function openRegistry(
   const access = await openAccessControl(options, dependencies);
   const manifests = await readStaticManifests(options.admission ?? {}, schema, logger);
   const registry = new Registry({
+    requestTimeoutMs: options.requestTimeoutMs,
     admission: createAdmission(options.admission ?? {}, { webhooks, logger, manifests }),
     schema,
     storage,

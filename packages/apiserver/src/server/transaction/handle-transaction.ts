@@ -37,11 +37,6 @@ import type { ResourceCall } from "../resource-request.js";
 import type { HandlerDependencies } from "../server-parts.js";
 import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange.js";
 
-/**
- * Maximum number of attempts. A transaction is retried if other clients change objects that it has
- * read.
- */
-const MAX_ATTEMPTS = 5;
 const VERBS: readonly string[] = ["create", "update", "patch", "delete"];
 
 type OuterCall = Pick<ResourceCall, "request" | "response" | "signal" | "url" | "user"> & {
@@ -59,7 +54,7 @@ export async function handleTransaction(call: OuterCall): Promise<void> {
     throw badRequest(`dryRun: Unsupported value: "${dryRun}": supported values: "All"`);
   }
   const notes = new WarningsAndAnnotations();
-  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+  const attempt = async (): Promise<Committed | undefined> => {
     const transaction = server.registry.begin({ isDryRun: dryRun === "All" });
     try {
       const audits: RequestAudit[] = [];
@@ -72,21 +67,31 @@ export async function handleTransaction(call: OuterCall): Promise<void> {
       };
       const objects = await writeAll(requests, inner);
       const revision = dryRun === "All" ? 0 : await commitTransaction(transaction);
-      if (revision === undefined) continue;
+      if (revision === undefined) return undefined;
       // For a dry run, only the audit event of the whole transaction is written.
       if (revision > 0) for (const audit of audits) audit.recordResponseEnd(200);
-      sendWarnings(response, notes.warnings);
-      const parts = jsonListParts({ revision }, "objects", encodeObjects(objects, revision));
-      await sendBodyParts(response, { code: 200, parts, request });
-      return;
+      return { revision, objects };
     } finally {
       await transaction.close();
     }
-  }
-  throw new ApiError(
-    "Conflict",
-    "other clients keep changing objects on which these depend: try again",
-  );
+  };
+  // A transaction has no single key, and most conflict with nothing. Only retries take turns.
+  const { revision, objects } =
+    (await attempt()) ??
+    (await server.registry.queues.run(
+      `the objects in transactions of ${call.user.name}`,
+      call,
+      attempt,
+    ));
+  sendWarnings(response, notes.warnings);
+  const parts = jsonListParts({ revision }, "objects", encodeObjects(objects, revision));
+  await sendBodyParts(response, { code: 200, parts, request });
+}
+
+interface Committed {
+  /** 0 after a dry run. */
+  readonly revision: number;
+  readonly objects: readonly KubeObject[];
 }
 
 /** Stores the transaction. Rejects if it is larger than the store accepts. */

@@ -46,6 +46,8 @@ export interface WriteReply {
   readonly version: number | undefined;
   /** A refusal, or an unexpected error. */
   readonly failure: Error | Status | undefined;
+  /** Whether the job met another write of its object, and stored nothing (W4). */
+  readonly isContended: boolean;
 }
 
 export type MessageFromWorker =

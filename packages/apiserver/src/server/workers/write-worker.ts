@@ -14,6 +14,7 @@ import { DYNAMIC_PLUGINS } from "../../admission/plugin-table.js";
 import { WarningsAndAnnotations } from "../../admission/warnings-and-audit-annotations.js";
 import { TimeSliceScheduler } from "../../limits/turns.js";
 import { Registry } from "../../registry/registry.js";
+import { WriteAbandonedError } from "../../registry/write-queues.js";
 import { handleCreate, handlePatch, handleUpdate } from "../handle-write.js";
 import { connectStorage } from "../connect-storage.js";
 import { requestRoute } from "../request-route.js";
@@ -29,8 +30,14 @@ import type {
 } from "./worker-messages.js";
 
 /** The main thread watches timeouts and connections. A write that has begun always goes on. */
-const { signal } = new AbortController();
-const origin = { isSecure: true, peer: "", peerIdentity: undefined, signal };
+const origin = {
+  isSecure: true,
+  peer: "",
+  peerIdentity: undefined,
+  signal: new AbortController().signal,
+};
+/** With this signal, a write neither waits for its turn nor retries (W4). */
+const signal = AbortSignal.abort();
 /** The stored version of each request, by the request's notes. */
 const versions = new WeakMap<object, number>();
 const replies: WriteReply[] = [];
@@ -79,6 +86,7 @@ async function handleJob(id: number, job: WriteJob, server: WriteCall["server"])
   const response = new InnerResponse();
   const notes = new WarningsAndAnnotations();
   let failure: WriteReply["failure"];
+  let isContended = false;
   try {
     const { url, info, resource, verb } = requestRoute(request, server.registry);
     if (!info || !resource) throw notServedError();
@@ -87,12 +95,13 @@ async function handleJob(id: number, job: WriteJob, server: WriteCall["server"])
     else if (verb === "update") await handleUpdate(call);
     else await handlePatch(call);
   } catch (error) {
+    isContended = error instanceof WriteAbandonedError;
     if (isApiError(error)) failure = error.toStatus();
     else failure = error instanceof Error ? error : new Error(errorText(error));
   }
   const { statusCode: code, headers } = response;
   const content = response.bytes.toString("latin1");
-  replies.push({ id, code, headers, content, failure, version: versions.get(notes) });
+  replies.push({ id, code, headers, content, failure, isContended, version: versions.get(notes) });
   if (replies.length === 1)
     setImmediate(() => send({ type: "replies", replies: replies.splice(0) }));
 }

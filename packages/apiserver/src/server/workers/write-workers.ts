@@ -5,12 +5,14 @@
  * W1 A write stays on the main thread if a webhook, a policy, a quota or the audit log may apply.
  * W2 A worker's admission sees every write that the main thread has acknowledged before the job.
  * W3 A job runs once. If its worker ends, the client gets an error, because it may be stored.
+ * W4 A worker gives a contended write back. The main thread has its deadline and the object's queue.
  */
 import { ApiError, qualifiedResource } from "@sagong/api";
 import { nodeNameOf } from "@sagong/api/access";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { type Counter, errorText, type MetricsRegistry } from "@sagong/base";
 import type { History } from "../../history/history.js";
+import { objectKey } from "../../storage/key-path.js";
 import type { WriteCall, WriteDelegate } from "../resource-request.js";
 import type { WorkerSettings, WriteJob, WriteReply } from "./worker-messages.js";
 import { WriteThread, type WriteThreadDependencies } from "./write-thread.js";
@@ -68,15 +70,18 @@ export class WriteWorkers implements WriteDelegate {
   async tryHandle(call: WriteCall, body: Buffer): Promise<boolean> {
     const { resource: kind, info, request, server } = call;
     if (isReview(kind) || !suitsWorker(kind, call)) return false;
+    const { namespace, name } = info;
+    if (name && server.registry.queues.has(objectKey(kind, { namespace, name }))) return false;
     const nowMs = this.#dependencies.clock.monotonicMs();
     this.#countWrite(nowMs);
     if (nowMs > this.#busyUntilMs) return false;
     const operation = request.method === "POST" ? "create" : "update";
-    if (await server.registry.hasDynamicAdmission(operation, kind, info.namespace)) return false;
+    if (await server.registry.hasDynamicAdmission(operation, kind, namespace)) return false;
     if (nowMs >= this.#nextStartMs) this.#startThreads(nowMs);
     const thread = this.#leastBusyThread();
     if (!thread) return false;
     const reply = await thread.run(jobOf(call, body));
+    if (reply.isContended) return false;
     this.#handled.increment();
     if (reply.version !== undefined)
       this.#dependencies.history.recordAuthor(kind, reply.version, call);
