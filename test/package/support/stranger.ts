@@ -33,7 +33,12 @@ export class FreshInstall {
 
   /** Command for `sagong` in this project. */
   get sagong(): SagongProgram {
-    return { command: ["npx", "sagong"], cwd: this.project, env: this.#env, isGroup: true };
+    return {
+      command: ["npx", "--offline", "--no-install", "sagong"],
+      cwd: this.project,
+      env: this.#env,
+      isGroup: true,
+    };
   }
 
   /** Installs a package. Rejects with npm's output. */

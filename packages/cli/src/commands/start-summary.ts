@@ -2,7 +2,13 @@
 import { basename } from "node:path";
 import { SIMULATED } from "@sagong/api/extensions";
 import { browserPortOf, formatCount } from "@sagong/base";
-import { PLAIN, sourceCommand, type Style } from "@sagong/base/terminal";
+import {
+  type Io,
+  PLAIN,
+  rewriteCommandHints,
+  sourceCommand,
+  type Style,
+} from "@sagong/base/terminal";
 import {
   findRunc,
   hasRootlessCgroups,
@@ -29,7 +35,7 @@ export interface StartSummary {
 export function startSummary(
   layout: ClusterLayout,
   { seconds, isSingle, address }: StartSummary,
-  style: Style = PLAIN,
+  { env, style = PLAIN }: Pick<Io, "env" | "style">,
 ): string {
   const { command, dim, good, strong } = style;
   const endpoints = layout.members.map(({ clientUrl }) => clientUrl).join(",");
@@ -49,8 +55,10 @@ ${strong("Try:")}
   ${command(sourceCommand(layout.dataDir))}
   ${command("etcdctl put greeting hello && etcdctl get greeting")}
   ${command("kubectl get nodes")}
-  ${command("npx sagong get namespaces")}
-  ${command("npx sagong console")}            (opens the web console${address === undefined ? "" : "; the address above works in one browser only"})
+  ${command(rewriteCommandHints("sagong get namespaces", env))}
+
+To open the web console${address === undefined ? "" : " in a second browser"}:
+  ${command(rewriteCommandHints("sagong console", env))}
 
 Ctrl-C stops everything; the same command starts it again with all its data.
 `;

@@ -231,7 +231,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
         const summary = async (seconds: number): Promise<string> => {
           console ??= await offerConsole(layout, portOffset, context);
           const address = console?.address;
-          return startSummary(layout, { seconds, isSingle, address }, io.style);
+          return startSummary(layout, { seconds, isSingle, address }, io);
         };
         return runCluster(
           { layout, apiServer, start, flags: clusterFlags(program), summary, awaitRestart },

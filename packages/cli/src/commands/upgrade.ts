@@ -21,7 +21,7 @@ with the next machine, and stops at the first error. The supervising processes (
 the old version until you restart them, and so do machines that only run pods.
 
 Examples:
-  npm install --global sagong && sagong upgrade
+  npm install --global ./sagong-VERSION.tgz && sagong upgrade
   sh install.sh && sagong upgrade                   with the archive that has Node inside
   sagong upgrade --service --firewall --encrypt     on each machine, one after another`;
 

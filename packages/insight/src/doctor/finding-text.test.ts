@@ -21,8 +21,10 @@ describe("findingsText()", () => {
       problemFinding("ports", "a", "sagong stop"),
       warningFinding("ports", "b", "sagong stop"),
     ];
-    const fixes = findingsText(findings, { npm_command: "exec" }).match(/Fix: .*/g);
-    expect(fixes).toEqual(["Fix: npx sagong stop", 'Fix: as for "ports" above']);
+    const fixes = findingsText(findings, { npm_command: "exec", PATH: "node_modules/.bin" }).match(
+      /Fix: .*/g,
+    );
+    expect(fixes).toEqual(["Fix: node_modules/.bin/sagong stop", 'Fix: as for "ports" above']);
   });
 });
 

@@ -93,7 +93,7 @@ function linesOf(
 
 /** Styles the command in a piece of advice. It ends at a comma that a space follows. */
 export function styleCommand(advice: string, { command }: Style): string {
-  return advice.replace(/(?<=^|: )(?:npx )?(?:sagong|kubectl|helm) .*?(?=, |; |$)/, command);
+  return advice.replace(/(?<=^|: )(?:\S*\/)?(?:sagong|kubectl|helm) .*?(?=, |; |$)/, command);
 }
 
 /** Shortens a field path: `spec.affinity.podAntiAffinity…[0]`. */

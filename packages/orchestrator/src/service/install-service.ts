@@ -40,7 +40,7 @@ export async function installService(
   const path = join(unitDir, SERVICE);
   if (program.some((word) => word.includes(PASSING_FOLDER))) {
     throw new ClusterError(
-      "Cannot use --service with npx, which deletes the program later; run `npm install --global sagong`, and then `sagong` without npx",
+      "Cannot use --service with npx, which deletes the program later; run `npm install --global ./sagong-VERSION.tgz`, and then `sagong` without npx",
     );
   }
   if (existsSync(path)) {

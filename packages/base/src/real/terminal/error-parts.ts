@@ -15,9 +15,9 @@ const FROM_SERVER = /^Error from server \((\w*)\): /;
 const ENDINGS: readonly (readonly [RegExp, string])[] = [
   [/\s\(see (sagong [^()\n]*)\)$/, "see `$1`"],
   [/\s\([Dd]id you mean (one of )?([^()\n]*?)( instead)?\?\)$/, "did you mean $1`$2`?"],
-  [/[:;] see ((?:npx )?sagong [^,\n]*)$/, "see `$1`"],
-  [/(?:\. S|: s)tart it with:? ((?:npx )?sagong .*)$/, "start it with `$1`"],
-  [/: use ((?:npx )?sagong [^,\n]*)$/, "use `$1`"],
+  [/[:;] see ((?:\S*\/)?sagong [^,\n]*)$/, "see `$1`"],
+  [/(?:\. S|: s)tart it with:? ((?:\S*\/)?sagong .*)$/, "start it with `$1`"],
+  [/: use ((?:\S*\/)?sagong [^,\n]*)$/, "use `$1`"],
   [/\n(The (?:endpoints come from|control plane's keys) .*)$/, "$1"],
   [/ - (did you specify the right host or port\?)$/, "$1"],
 ];

@@ -49,8 +49,8 @@ it("printBug() prints the stack, and asks for a report in a terminal", () => {
   expect(pipe.texts).toEqual([`${error.stack}\n`]);
 });
 
-it("printHint() prints only if both streams are terminals, and names npx if npx runs the command", () => {
-  const io = capture(true, { npm_command: "exec" });
+it("printHint() prints only if both streams are terminals, and names the path if npx runs the command", () => {
+  const io = capture(true, { npm_command: "exec", PATH: "node_modules/.bin" });
   for (const isTerminal of [false, true]) printHint({ ...io, isTerminal }, "run `sagong why`");
-  expect(io.texts).toEqual(["\nhint: run `npx sagong why`\n"]);
+  expect(io.texts).toEqual(["\nhint: run `node_modules/.bin/sagong why`\n"]);
 });

@@ -1,0 +1,42 @@
+/** Rules for the commands that the docs and the program tell users to type. */
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { repositoryRoot } from "./support/repository-root.js";
+
+describe("the name sagong, which anybody can publish on npm", () => {
+  /** A package manager, its flags and the bare name: as a command line, or as a JSON setting. */
+  const FETCH =
+    /\b(?:(?:p?npx|bunx|dlx|(?:p?npm|yarn|bun)(?: global)? (?:i|install|add|exec|x|update))(?:[\s",:[]+(?:args|-[-\w]*))*[\s",:=[]+|npm:)sagong(?![-\w/])/g;
+
+  it.each([
+    "npx sagong mcp",
+    "npx -y\nsagong@latest",
+    "npx --package=sagong",
+    '"command": "npx", "args": ["sagong", "mcp"]',
+    "npm install --global sagong",
+    "pnpm dlx sagong",
+    "yarn add sagong",
+    "deno run npm:sagong",
+  ])("counts as fetched by %j", (command) => {
+    expect(command.match(FETCH)).toHaveLength(1);
+  });
+
+  it("is fetched by no page, example, help text or message", () => {
+    const files = readFiles("*.md", "examples", "packages/*/src/*", "packages/*/programs/*");
+    const problems = files.flatMap(({ path, text }) =>
+      (text.match(FETCH) ?? []).map((command) => `${path}: ${command}`),
+    );
+    expect(problems, "run `sagong` itself, and install the path of a tarball").toEqual([]);
+  });
+});
+
+function readFiles(...patterns: readonly string[]): readonly { path: string; text: string }[] {
+  const cwd = repositoryRoot();
+  const args = ["ls-files", "--cached", "--others", "--exclude-standard", ...patterns];
+  return execFileSync("git", args, { cwd, encoding: "utf8" })
+    .split("\n")
+    .filter((path) => path !== "" && existsSync(join(cwd, path)))
+    .map((path) => ({ path, text: readFileSync(join(cwd, path), "utf8") }));
+}
