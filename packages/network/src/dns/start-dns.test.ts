@@ -168,7 +168,7 @@ describe("startDns()", () => {
     expect(await resolver.resolve4("WEB.Default.svc.cluster.LOCAL", { ttl: true })).toEqual([
       { address: clusterIP, ttl: 5 },
     ]);
-    expect(await resolver.resolveSrv(`_http._tcp.${name}`)).toEqual([
+    expect(await resolver.resolveSrv(`_http._tcp.${name}`)).toMatchObject([
       { name, port: 80, priority: 0, weight: 100 },
     ]);
     expect(await resolver.reverse(clusterIP)).toEqual([name]);

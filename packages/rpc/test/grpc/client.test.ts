@@ -10,6 +10,7 @@ import {
   type OutgoingHttpHeaders,
   type ServerHttp2Stream,
 } from "node:http2";
+import { addAbortSignal } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { CallOptions, Channel } from "../../src/channel.js";
 import { createChannel } from "../../src/create-channel.js";
@@ -29,8 +30,6 @@ interface Script {
   readonly head?: OutgoingHttpHeaders;
   readonly body?: Uint8Array;
   readonly trailers?: OutgoingHttpHeaders;
-  /** The error code with which the server resets the stream instead of ending it. */
-  readonly reset?: number;
 }
 
 describe("gRPC over HTTP/2, as a client", () => {
@@ -56,17 +55,15 @@ describe("gRPC over HTTP/2, as a client", () => {
 
   const call = (options?: CallOptions): Promise<HealthCheckResponse> =>
     channel.unary(check, HealthCheckRequest.create({ service: "a" }), options);
-  const play = ({ head = HEAD, body, trailers, reset }: Script): void => {
+  const play = ({ head = HEAD, body, trailers }: Script): void => {
     answer = (stream) => {
       stream.resume();
-      const isAll = body === undefined && trailers === undefined && reset === undefined;
+      const isAll = body === undefined && trailers === undefined;
       stream.respond(head, { endStream: isAll, waitForTrailers: trailers !== undefined });
       stream.on("wantTrailers", () => stream.sendTrailers(trailers ?? {}));
       if (isAll) return;
       if (body !== undefined) stream.write(body);
-      if (reset === undefined) stream.end();
-      else if (body === undefined) stream.close(reset);
-      else setImmediate(() => stream.close(reset));
+      stream.end();
     };
   };
   const codeOf = async (script: Script, options?: CallOptions): Promise<number> => {
@@ -297,8 +294,14 @@ describe("gRPC over HTTP/2, as a client", () => {
     });
 
     it("a reset ends a call, whether it comes before or during the response", async () => {
-      expect(await codeOf({ reset: 8 })).toBe(cancelled);
-      expect(await codeOf({ body: OK_MESSAGE.subarray(0, 6), reset: 2 })).toBe(internal);
+      answer = (stream) => stream.close(11);
+      await expect(call()).rejects.toMatchObject({ code: resourceExhausted });
+      answer = (stream) => {
+        stream.respond(HEAD);
+        // An abort sends CANCEL. close() would end the response before it resets the stream.
+        stream.write(OK_MESSAGE.subarray(0, 6), () => addAbortSignal(AbortSignal.abort(), stream));
+      };
+      await expect(call()).rejects.toMatchObject({ code: cancelled });
     });
 
     it("REFUSED_STREAM is retried once, because the call was not processed", async () => {
