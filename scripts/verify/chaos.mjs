@@ -41,8 +41,10 @@ const HELP = `npm run verify -- chaos [flags]
 Examples:
   npm run verify -- chaos --minutes 20
   npm run verify -- chaos --members 5 --faults network,kill-leader --seed 7
-  npm run verify -- chaos --rounds 1 --html run.html                 # each fault once, with a page
-  npm run verify -- chaos --rounds 1 --faults lying-sync-everywhere  # must report a violation`;
+  npm run verify -- chaos --rounds 1 --html run.html
+      each fault once, with a page
+  npm run verify -- chaos --rounds 1 --faults lying-sync-everywhere
+      must report a violation`;
 
 const NAMESPACES = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 

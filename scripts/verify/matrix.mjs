@@ -15,8 +15,10 @@ const HELP = `npm run verify -- matrix [--all] [ROWS …]
   --all    all rows
 
 Examples:
-  npm run verify -- matrix 24,recent,root,pods,drop,far    # one row
-  npm run verify -- matrix ordinary,26                     # an ordinary user with Node 26, on all machines`;
+  npm run verify -- matrix 24,recent,root,pods,drop,far
+      one row
+  npm run verify -- matrix ordinary,26
+      an ordinary user with Node 26, on all machines`;
 
 const { flags, words } = readCommandLine(
   HELP,

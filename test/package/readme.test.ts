@@ -36,7 +36,7 @@ it("the README's ten lines write, watch and roll out after the leader is killed"
 
   const read = (name: string): string => readFileSync(`${cwd}/${name}`, "utf8");
   if (code !== 0) throw new Error(`The lines failed with code ${code}:\n${stdout}${stderr}`);
-  expect(read("events")).toMatch(/^PUT\ngreeting\nprobe\n[^]*PUT\ngreeting\nagain\n/);
+  expect(read("events")).toMatch(/^PUT\ngreeting\nhello\n[^]*PUT\ngreeting\nagain\n/);
   expect(stdout).toContain('deployment "hello" successfully rolled out');
   expect(termOf(read("after"))).toBeGreaterThan(termOf(read("before")));
 });

@@ -3,7 +3,10 @@ export function shellQuoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Like `shellQuoted()`, but does not quote text without special characters. */
+/**
+ * Like `shellQuoted()`, but does not quote text without special characters. A leading `=` is
+ * special: zsh replaces `=name` with the path of that program.
+ */
 export function quoteIfNeeded(text: string): string {
-  return /^[\w./@%+,:=-]+$/.test(text) ? text : shellQuoted(text);
+  return /^(?!=)[\w./@%+,:=-]+$/.test(text) ? text : shellQuoted(text);
 }

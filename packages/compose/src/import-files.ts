@@ -1,4 +1,5 @@
 /** Converts compose files or Marathon apps to manifests. The content of the first file determines the format. */
+import { quoteIfNeeded } from "@sagong/base";
 import type { Variables } from "./compose/interpolate.js";
 import { withAddresses } from "./addresses.js";
 import type { LiveSettings, ProductionSettings } from "./compose/compose-context.js";
@@ -68,7 +69,7 @@ export function importFiles(choice: ImportOptions): ImportResult {
   const tree = files.documents(first)[0]?.tree;
   if (isSourceMap(tree) && tree["apiVersion"] !== undefined && tree["kind"] !== undefined) {
     throw new ImportError(
-      `${first} is already a Kubernetes manifest: use sagong apply -f ${first}`,
+      `${first} is already a Kubernetes manifest: use sagong apply -f ${quoteIfNeeded(first)}`,
     );
   }
   const isMarathon =

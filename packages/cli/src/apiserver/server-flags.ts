@@ -79,8 +79,8 @@ interface Flags extends StoreTlsFlags, ServingFlags {
 
 const EXAMPLES = `
 Examples:
-  # on three members of a store (sagong store, or etcd)
   sagong apiserver --etcd-servers http://127.0.0.1:2379,http://127.0.0.1:2479,http://127.0.0.1:2579
+      on three members of a store (sagong store, or etcd)
   KUBECONFIG=./kubeconfig kubectl get namespaces
 
 The store must support the API of etcd ${ETCD_API_VERSION}. The folder of --cert-dir contains the cluster's CA: keep it.

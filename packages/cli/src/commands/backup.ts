@@ -15,8 +15,10 @@ It does not contain the files of volumes.
 
 Examples:
   sagong backup save-cluster cluster.backup
-  sagong start --restore-from cluster.backup     restore a cluster of sagong start
-  sagong init --restore-from cluster.backup      restore a cluster of sagong init, on a new machine`;
+  sagong start --restore-from cluster.backup
+      restore a cluster of sagong start
+  sagong init --restore-from cluster.backup
+      restore a cluster of sagong init, on a new machine`;
 
 const VOLUME_COMMANDS = [
   { name: "now", about: "back up the volumes of a deployed app", run: "backupNowCommand" },

@@ -15,7 +15,8 @@ components use it within twelve hours. If the control plane has several machines
 
 Examples:
   sagong certs check-expiration
-  sagong certs renew               renew the authorities now, for ten years`;
+  sagong certs renew
+      renew the authorities now, for ten years`;
 
 const ACTIONS = ["check-expiration", "renew"] as const;
 

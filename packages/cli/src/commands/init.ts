@@ -36,14 +36,22 @@ interface Flags extends MachineFlags {
 
 const EXAMPLES = `
 Examples:
-  sagong init                                       prints the commands for the other machines
-  sagong init --advertise-address 10.0.0.1          for a machine with several addresses
-  sagong init --control-plane-endpoint api.example.com:6443   with a load balancer
-  sagong init --service                             let systemd start it with the machine
-  sagong init --backup-dir /var/backups/sagong      twice a day
-  sagong init --restore-from cluster.backup         on a new machine
-  sagong init --apiserver-arg enable-admission-plugins=AlwaysPullImages   kept for later starts
-  sagong init                                       start it again with all its data`;
+  sagong init
+      prints the commands for the other machines
+  sagong init --advertise-address 10.0.0.1
+      for a machine with several addresses
+  sagong init --control-plane-endpoint api.example.com:6443
+      with a load balancer
+  sagong init --service
+      let systemd start it with the machine
+  sagong init --backup-dir /var/backups/sagong
+      twice a day
+  sagong init --restore-from cluster.backup
+      on a new machine
+  sagong init --apiserver-arg enable-admission-plugins=AlwaysPullImages
+      kept for later starts
+  sagong init
+      start it again with all its data`;
 
 export async function initCommand(args: readonly string[], io: Io): Promise<number> {
   const program = addPublicPortsFlags(addNodeFlags(createProgram("sagong init", io)));

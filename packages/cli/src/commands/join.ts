@@ -163,7 +163,7 @@ function declareFlags(io: Io): Program {
     .addOption(logLevelOption())
     .addHelpText(
       "after",
-      "\nExamples:\n  sagong token create --print-join-command       on a machine of the cluster: prints the join command\n  sagong token create --control-plane --print-join-command\n  sagong join 10.0.0.1:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash sha256:…\n  sagong join                                    start it again after it has joined",
+      "\nExamples:\n  sagong token create --print-join-command\n      on a machine of the cluster: prints the join command\n  sagong token create --control-plane --print-join-command\n  sagong join 10.0.0.1:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash sha256:…\n  sagong join\n      start it again after it has joined",
     );
 }
 

@@ -101,14 +101,21 @@ interface Flags
 
 const EXAMPLES = `
 Examples:
-  sagong start                                    three store members, one node, data in ./.sagong
-  sagong start --single                           the same in one process: quicker, less memory
-  sagong start --detach                           in the background, until sagong stop
-  sagong start --in docker                        in a container, for example on macOS
-  sagong start --members 1 --nodes 3              one store member, three nodes
-  sagong start --nodes 0 --simulated-nodes 100    pods become ready, but do not run
+  sagong start
+      three store members, one node, data in ./.sagong
+  sagong start --single
+      the same in one process: quicker, less memory
+  sagong start --detach
+      in the background, until sagong stop
+  sagong start --in docker
+      in a container, for example on macOS
+  sagong start --members 1 --nodes 3
+      one store member, three nodes
+  sagong start --nodes 0 --simulated-nodes 100
+      pods become ready, but do not run
   sagong start --apiserver-arg enable-admission-plugins=AlwaysPullImages
-  sagong start --port-offset 10000 --data-dir /tmp/other    beside another cluster`;
+  sagong start --port-offset 10000 --data-dir /tmp/other
+      beside another cluster`;
 
 /** Store members of a new cluster. */
 const MEMBERS = 3;

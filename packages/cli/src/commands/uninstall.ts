@@ -39,8 +39,10 @@ The other machines of a cluster expect this one until you run "sagong node remov
 Images stay, because all clusters of a machine share them.
 
 Examples:
-  sagong uninstall                                the service of init --service or join --service
-  sagong uninstall --data-dir ./.sagong-node      a machine that was started by hand`;
+  sagong uninstall
+      the service of init --service or join --service
+  sagong uninstall --data-dir ./.sagong-node
+      a machine that was started by hand`;
 
 /**
  * The nftables tables that the service proxies of `init` and `join` create. Each table is mapped to

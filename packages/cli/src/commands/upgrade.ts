@@ -22,8 +22,10 @@ the old version until you restart them, and so do machines that only run pods.
 
 Examples:
   npm install --global ./sagong-VERSION.tgz && sagong upgrade
-  sh install.sh && sagong upgrade                   with the archive that has Node inside
-  sagong upgrade --service --firewall --encrypt     on each machine, one after another`;
+  sh install.sh && sagong upgrade
+      with the archive that has Node inside
+  sagong upgrade --service --firewall --encrypt
+      on each machine, one after another`;
 
 export async function upgradeCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong upgrade", io)

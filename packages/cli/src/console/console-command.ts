@@ -31,8 +31,8 @@ export const consoleCommand: Command = objectCommand<ConsoleFlags>({
   examples: [
     "sagong console",
     "sagong console --context staging",
-    "sagong console --endpoints 127.0.0.1:2379 --user root   # also shows this store",
-    "sagong console --no-open --port 8080   # then, from elsewhere: ssh -L 8080:127.0.0.1:8080 HOST",
+    "sagong console --endpoints 127.0.0.1:2379 --user root\n      also shows this store",
+    "sagong console --no-open --port 8080\n      then, from elsewhere: ssh -L 8080:127.0.0.1:8080 HOST",
   ],
   options: [
     option("--port <port>", "port on 127.0.0.1 (default: 6440, or a free port)", parsePortNumber),

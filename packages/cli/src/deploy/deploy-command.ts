@@ -1,4 +1,5 @@
 /** The command `sagong deploy`. */
+import { quoteIfNeeded } from "@sagong/base";
 import {
   type DeployFlags,
   deployProject,
@@ -68,7 +69,9 @@ export const deployCommand: Command = async (args, io) => {
     }
     const path = servers.find((word) => /^[./]|\.(?:ya?ml|json)$/.test(word));
     if (path !== undefined)
-      throw new CommandError(`${path} is no server: expected user@host, or -f ${path}`);
+      throw new CommandError(
+        `${path} is no server: expected user@host, or -f ${quoteIfNeeded(path)}`,
+      );
     const [first = ""] = servers;
     if (Object.hasOwn(VERB_SUMMARIES, first) && flags.yes)
       context.progress.say(`"${first}" is taken as the name of a server, not as a command.`);

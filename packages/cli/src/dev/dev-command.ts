@@ -8,12 +8,18 @@ import { upCommand, createUpProgram } from "./verbs/up.js";
 
 const EXAMPLES = `
 Examples:
-  sagong dev                          the app of this folder, until Ctrl-C
-  sagong dev -d                       the same in the background, until sagong dev down
-  sagong dev --logs api,worker        with the logs of two services only
-  sagong dev --reset                  the same with empty databases
-  sagong dev --in docker              with the cluster in a container, for example on macOS
-  sagong dev --test 'npm test'        start, test and stop; for CI`;
+  sagong dev
+      the app of this folder, until Ctrl-C
+  sagong dev -d
+      the same in the background, until sagong dev down
+  sagong dev --logs api,worker
+      with the logs of two services only
+  sagong dev --reset
+      the same with empty databases
+  sagong dev --in docker
+      with the cluster in a container, for example on macOS
+  sagong dev --test 'npm test'
+      start, test and stop; for CI`;
 
 export async function devCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createUpProgram("sagong dev", io)

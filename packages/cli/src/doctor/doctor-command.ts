@@ -29,9 +29,12 @@ const EXAMPLES = `
 The exit code is 1 if there is a problem, and 0 otherwise. Warnings do not count.
 
 Examples:
-  sagong doctor                                     this machine, and the cluster in ./.sagong
-  sagong doctor --registry registry.example.com     ask this registry, and not Docker Hub
-  sagong doctor --network host --container-runtime process    only what host processes need
+  sagong doctor
+      this machine, and the cluster in ./.sagong
+  sagong doctor --registry registry.example.com
+      ask this registry, and not Docker Hub
+  sagong doctor --network host --container-runtime process
+      only what host processes need
   sagong doctor -o json`;
 
 export async function doctorCommand(args: readonly string[], io: Io): Promise<number> {

@@ -30,7 +30,7 @@ export const portForwardCommand: Command = objectCommand<PortForwardFlags>({
   examples: [
     "sagong port-forward web-1 8080:80",
     "sagong port-forward service/web 8080:http",
-    "sagong port-forward deployment/web :80   # any free port",
+    "sagong port-forward deployment/web :80\n      any free port",
   ],
   options: [
     option(

@@ -8,9 +8,9 @@ const HEAD = `# Flags of \`sagong store\`
 <!-- Written by npm run generate from packages/kv/src/config. Do not edit. -->
 
 \`\`\`sh
-sagong store --name a --data-dir /var/lib/sagong       # as flags
-ETCD_NAME=a ETCD_DATA_DIR=/var/lib/sagong sagong store # as variables
-sagong store --config-file store.yaml                  # as a file
+sagong store --name a --data-dir /var/lib/sagong
+ETCD_NAME=a ETCD_DATA_DIR=/var/lib/sagong sagong store
+sagong store --config-file store.yaml
 \`\`\`
 
 The flags, variables and configuration file are etcd's.

@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readdir, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { quoteIfNeeded } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { useWalDir } from "./wal-dir.js";
 
@@ -34,7 +35,7 @@ describe("useWalDir()", () => {
     await mkdir(usual, { recursive: true });
     await writeFile(join(usual, "0001"), "entries");
     await expect(useWalDir({ usual, wanted, isKnown: true })).rejects.toThrow(
-      `the log is in ${usual}; stop the member, move that folder there (mv ${usual} ${wanted})`,
+      `the log is in ${usual}; stop the member, move that folder there (mv ${quoteIfNeeded(usual)} '${wanted}')`,
     );
     await mkdir(join(root, "fast disk"));
     await rename(usual, wanted);

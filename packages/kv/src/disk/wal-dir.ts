@@ -5,7 +5,7 @@
  */
 import { lstat, readdir, readlink, rmdir, symlink } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { hasCode } from "@sagong/base";
+import { hasCode, quoteIfNeeded } from "@sagong/base";
 import { makeFolders, syncFolder } from "@sagong/base/real";
 import { DataDirError } from "./data-dir-error.js";
 
@@ -25,7 +25,7 @@ export async function useWalDir({ usual, wanted, isKnown }: WalDirOptions): Prom
   if (current !== undefined) {
     throw new DataDirError(
       `Cannot use --wal-dir ${wanted}: the log is in ${current}; stop the member, move that folder ` +
-        `there (mv ${current} ${target}), remove ${usual} if it still exists, and start again`,
+        `there (mv ${quoteIfNeeded(current)} ${quoteIfNeeded(target)}), remove ${usual} if it still exists, and start again`,
     );
   }
   await makeFolders(target);

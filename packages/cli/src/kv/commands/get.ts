@@ -29,7 +29,9 @@ export function addGetCommand(program: Program, withSession: WithSession): void 
 const EXAMPLES = `
 Examples:
   sagong kv get greeting
-  sagong kv get a z --limit 10                  keys from a up to z, ten at most
+  sagong kv get a z --limit 10
+      keys from a up to z, ten at most
   sagong kv get greet --prefix --keys-only
-  sagong kv get "" --from-key --count-only      how many keys there are
+  sagong kv get "" --from-key --count-only
+      how many keys there are
   sagong kv get greeting --rev 7 -w json`;

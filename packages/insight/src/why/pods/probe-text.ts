@@ -1,5 +1,6 @@
 /** Describes probes: the request, the response, and solutions. Pure. */
 import type { Container, Probe } from "@sagong/api/gen/core-v1";
+import { quoteIfNeeded } from "@sagong/base";
 import { formatList } from "../answer.js";
 
 /** Errors of Go, Node.js and OpenSSL which show that the port speaks another protocol. */
@@ -86,7 +87,7 @@ export function probeHelp(
 ): string {
   const port = probe?.httpGet?.port ?? probe?.tcpSocket?.port ?? probe?.grpc?.port;
   if (port === undefined) {
-    const command = (probe?.exec?.command ?? []).map(shellWord).join(" ");
+    const command = (probe?.exec?.command ?? []).map(quoteIfNeeded).join(" ");
     return `run the probe's command: ${exec} ${command}`;
   }
   const known =
@@ -134,8 +135,4 @@ export function slowStartHelp(
   const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = livenessProbe ?? {};
   const seconds = initialDelaySeconds + periodSeconds * failureThreshold;
   return [`if the program needs more than about ${seconds}s to start: add a startupProbe`];
-}
-
-function shellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
