@@ -1,67 +1,116 @@
 /**
- * Runs the README's ten lines in one shell. The shell waits for the watch and for a leader: it
- * repeats a step until its condition holds. Only the port offset is added to the commands.
+ * Types the shell blocks of the README and the tour into an interactive bash and zsh, in a copy of
+ * the clone named `sagong (1)`. A block is repeated only where the page tells the reader to wait.
+ * The only additions are flags that avoid the usual ports, a public registry and a browser.
  */
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { expect, it, onTestFinished } from "vitest";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { shellBlocksOf } from "../support/paste-problems.js";
 import { repositoryRoot } from "../support/repository-root.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { run } from "../support/tools.js";
+import { findTool, run } from "../support/tools.js";
+import { retryUntil } from "../support/until.js";
+import { InteractiveShell, type ShellName } from "./terminal/interactive-shell.js";
 
-const LIMIT_MS = 280_000;
-const PORT_OFFSET = 3_700;
+const START_FLAGS = "--port-offset 3700 --container-runtime process";
+const READY = /Ctrl-C stops everything/;
+const WAIT_MS = 120_000;
+const POLL_MS = 1_000;
+/** `status` and `why` exit with 3 when they find a problem. */
+const OK_OR_PROBLEM = [0, 3];
+/** CI runs `npm test` itself. package.test.ts packs and installs, which needs a registry. */
+const TESTED_ELSEWHERE = /^npm (?:test$|pack\n)/;
+const SYSTEM_PATH = `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin`;
 
-it("the README's ten lines write, watch and roll out after the leader is killed", async () => {
-  const root = repositoryRoot();
-  const readme = readFileSync(`${root}/README.md`, "utf8");
-  const [, block = ""] = /## Kill the leader\n[^]*?```sh\n([^]*?)\n```/.exec(readme) ?? [];
-  const lines = block.split("\n").map((line) => line.replace(/ +# .*/, ""));
-  expect(lines).toHaveLength(10);
+let home = "";
+let clone = "";
 
-  const cwd = realpathSync(mkdtempSync(`${tmpdir()}/sagong-readme-`));
-  cpSync(`${root}/examples/hello`, `${cwd}/examples/hello`, { recursive: true });
-  symlinkSync(SAGONG, `${cwd}/sagong`);
-  const env = { PATH: `${cwd}:${process.env["PATH"]}` };
-  const options = { cwd, env, timeoutMs: LIMIT_MS };
-  onTestFinished(async () => {
-    await run("sagong", ["stop"], options);
-    rmSync(cwd, { recursive: true, force: true });
+describe.skipIf(!findTool("script") || !findTool("zsh"))("in an interactive shell", () => {
+  beforeAll(() => {
+    home = mkdtempSync(join(tmpdir(), "sagong-readme-"));
+    clone = join(home, "sagong (1)");
+    mkdirSync(clone);
+    const files = "{ git ls-files --cached --others --exclude-standard; echo node_modules; }";
+    const copy = `${files} | tar -cf - --exclude='node_modules/.[cv]*' -T - | tar -xf - -C "$0"`;
+    execFileSync("sh", ["-c", copy, clone], { cwd: repositoryRoot() });
+    // The tour needs the program also when it runs alone. `npm start` builds it.
+    execFileSync("npm", ["start", "--", "--help"], { cwd: clone, stdio: "pipe" });
+  });
+  afterAll(() => rmSync(home, { recursive: true, force: true }));
+
+  it.each(["bash", "zsh"] as const)("%s: the README survives a killed leader", async (name) => {
+    const [first, second] = openTerminals(name, SYSTEM_PATH);
+    const [start, killLeader = "", ...others] = readBlocks("README.md");
+    expect(others).toEqual([]);
+
+    const summary = await first.start(`${start} -- ${START_FLAGS}`, READY);
+    const [hint = ""] = /\S+ get namespaces/.exec(summary) ?? [];
+    expect(await second.type(hint)).toContain("kube-system");
+
+    expect(await second.type(killLeader)).toContain('deployment "hello" successfully rolled out');
+    await second.waitFor(/PUT\ngreeting\nhello\n[^]*greeting\nagain\n/);
+    await expectKilledLeader(first, second);
   });
 
-  const { code, stdout, stderr } = await run("bash", ["-ex"], {
-    ...options,
-    input: scriptOf(lines),
-  });
+  it.each(["bash", "zsh"] as const)("%s: the tour does what it says", async (name) => {
+    const [first, second] = openTerminals(name, `${clone}/node_modules/.bin:${SYSTEM_PATH}`);
+    const blocks = readBlocks("docs/develop/tour.md");
+    const next = (): string => blocks.shift() ?? assert.fail("The tour has no further block");
+    const repeatUntil = (block: string, shown: RegExp): Promise<void> => {
+      const attempt = async () => expect(await second.type(block, OK_OR_PROBLEM)).toMatch(shown);
+      return retryUntil(block, WAIT_MS, attempt, POLL_MS);
+    };
 
-  const read = (name: string): string => readFileSync(`${cwd}/${name}`, "utf8");
-  if (code !== 0) throw new Error(`The lines failed with code ${code}:\n${stdout}${stderr}`);
-  expect(read("events")).toMatch(/^PUT\ngreeting\nhello\n[^]*PUT\ngreeting\nagain\n/);
-  expect(stdout).toContain('deployment "hello" successfully rolled out');
-  expect(termOf(read("after"))).toBeGreaterThan(termOf(read("before")));
+    await first.start(`${next()} ${START_FLAGS}`, READY);
+    await second.type(next());
+    expect(await second.type(next())).toMatch(/>web-[-\w]+\n[^]*web scaled/);
+    expect(await second.type(next())).toContain("spec.replicas: 5 → 3");
+    await repeatUntil(next(), /exit code 1/);
+    expect(await second.type(next(), OK_OR_PROBLEM)).toMatch(
+      /createSever is not a function[^]*REVISION[^]*Undoing[^]*web configured/,
+    );
+    await second.start(`${next()} --no-open`, /#code=/);
+    await second.interrupt();
+    expect(await second.type(next())).toContain("IS LEADER");
+    await second.type(next());
+    await expectKilledLeader(first, second);
+    await second.waitFor(/PUT\ngreeting\nhello\n[^]*greeting\nbonjour\n[^]*greeting\nstill here\n/);
+    await repeatUntil(next(), /(, \d.*\n).*\1.*\1/);
+    expect(await second.type(next())).toContain("deleted");
+    await first.interrupt();
+    expect(blocks).toEqual([]);
+  });
 });
 
-function scriptOf(lines: readonly string[]): string {
-  const [start, useCluster, put, watch, findLeader, kill, putAgain, apply, rollout, stop] = lines;
-  const until = (condition: string = ""): string => `until ${condition}; do sleep 0.2; done`;
-  return [
-    "trap 'kill $(jobs -p) 2> /dev/null || true' EXIT",
-    `${start} --port-offset ${PORT_OFFSET}`,
-    useCluster,
-    put,
-    `{ ${watch} } > events`,
-    until("sagong kv put greeting probe && grep -q probe events"),
-    until("sagong kv get greeting -w json > before"),
-    until(`${findLeader} && ${kill}`),
-    until(putAgain),
-    until("grep -q again events"),
-    apply,
-    rollout,
-    until("sagong kv get greeting -w json > after"),
-    stop,
-  ].join("\n");
+function readBlocks(page: string): string[] {
+  const blocks = shellBlocksOf(readFileSync(join(clone, page), "utf8"));
+  return blocks.filter((block) => !TESTED_ELSEWHERE.test(block));
 }
 
-function termOf(response: string): number {
-  return Number(/"raft_term":(\d+)/.exec(response)?.[1]);
+function openTerminals(name: ShellName, PATH: string): [InteractiveShell, InteractiveShell] {
+  const env = { PATH, HOME: home, NO_COLOR: "1", npm_config_update_notifier: "false" };
+  const first = new InteractiveShell(name, { cwd: clone, env });
+  const second = new InteractiveShell(name, { cwd: clone, env });
+  onTestFinished(async () => {
+    await run(join(clone, "bin/sagong.mjs"), ["stop"], { cwd: clone });
+    await Promise.all([first.close(), second.close()]);
+    rmSync(join(clone, ".sagong"), { recursive: true, force: true });
+  });
+  return [first, second];
+}
+
+/** Checks that the cluster has lost one process: the member whose endpoint is in `$leader`. */
+async function expectKilledLeader(
+  cluster: InteractiveShell,
+  user: InteractiveShell,
+): Promise<void> {
+  const output = await user.type(
+    `echo "$ETCDCTL_ENDPOINTS" | tr , '\\n' | grep -nxF "$leader" | sed s/^/store-/`,
+  );
+  const [leader] = /store-\d/.exec(output) ?? assert.fail(`No member is the leader:\n${output}`);
+  const screen = await cluster.waitFor(/SIGKILL/);
+  expect(screen.match(/.*SIGKILL.*/g)).toEqual([expect.stringContaining(leader)]);
 }
