@@ -98,10 +98,7 @@ export interface StartApiServerOptions {
   readonly requestTimeoutMs?: number | undefined;
   /** Whether flow schemas and priority levels determine the order of requests. Default: true. */
   readonly isFair?: boolean | undefined;
-  /**
-   * Number of worker threads for writes, at any load. Default: two under heavy load, if the machine
-   * has four cores or more.
-   */
+  /** Number of worker threads for writes. Default: 0. */
   readonly writeWorkers?: number | undefined;
   /** Audit log. Default: none. */
   readonly audit?: AuditSettings | undefined;

@@ -68,7 +68,7 @@ export function addClusterFlags(program: Program): Program {
     .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true)
     .option(
       "--write-workers <n>",
-      "API server threads for writes of workloads; 0: none (default: 2 under heavy load, with 4 cores or more)",
+      "API server threads for writes of workloads (default: 0)",
       parseWorkerCount,
     );
   return addServerPolicyFlags(addAuthorizationFlags(addAuthenticationFlags(program)));

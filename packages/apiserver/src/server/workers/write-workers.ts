@@ -19,8 +19,6 @@ import { WriteThread, type WriteThreadDependencies } from "./write-thread.js";
 
 export interface WriteWorkersOptions {
   readonly count: number;
-  /** The number of writes per second from which workers are used. */
-  readonly busyWrites: number;
   readonly settings: WorkerSettings;
 }
 
@@ -41,8 +39,6 @@ const RESOURCES: ReadonlySet<string> = new Set([
   "secrets",
   "statefulsets.apps",
 ]);
-/** Workers are used for this long after a busy second. */
-const BUSY_MS = 10_000;
 /** Minimum time between two starts of workers. */
 const RESTART_MS = 60_000;
 /** Maximum number of jobs per worker. The main thread handles further writes. */
@@ -53,9 +49,6 @@ export class WriteWorkers implements WriteDelegate {
   readonly #dependencies: WriteWorkersDependencies;
   readonly #handled: Counter;
   #threads: WriteThread[] = [];
-  #secondEndMs = -Infinity;
-  #writesInSecond = 0;
-  #busyUntilMs = -Infinity;
   #nextStartMs = -Infinity;
 
   constructor(options: WriteWorkersOptions, dependencies: WriteWorkersDependencies) {
@@ -72,11 +65,9 @@ export class WriteWorkers implements WriteDelegate {
     if (isReview(kind) || !suitsWorker(kind, call)) return false;
     const { namespace, name } = info;
     if (name && server.registry.queues.has(objectKey(kind, { namespace, name }))) return false;
-    const nowMs = this.#dependencies.clock.monotonicMs();
-    this.#countWrite(nowMs);
-    if (nowMs > this.#busyUntilMs) return false;
     const operation = request.method === "POST" ? "create" : "update";
     if (await server.registry.hasDynamicAdmission(operation, kind, namespace)) return false;
+    const nowMs = this.#dependencies.clock.monotonicMs();
     if (nowMs >= this.#nextStartMs) this.#startThreads(nowMs);
     const thread = this.#leastBusyThread();
     if (!thread) return false;
@@ -97,14 +88,6 @@ export class WriteWorkers implements WriteDelegate {
   async close(): Promise<void> {
     this.#nextStartMs = Infinity;
     await Promise.all(this.#threads.map((thread) => thread.close()));
-  }
-
-  #countWrite(nowMs: number): void {
-    if (nowMs >= this.#secondEndMs) {
-      this.#secondEndMs = nowMs + 1_000;
-      this.#writesInSecond = 0;
-    }
-    if (++this.#writesInSecond >= this.#options.busyWrites) this.#busyUntilMs = nowMs + BUSY_MS;
   }
 
   #startThreads(nowMs: number): void {
