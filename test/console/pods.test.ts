@@ -200,7 +200,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await kubectl(["wait", "--for=condition=Ready", "pod/stubborn", "--timeout=60s"]);
     await goTo("pods/default/stubborn");
     await chooseAction(page, "Delete");
-    await page.getByText("Deletion").waitFor();
+    await page.getByText("Deletion", { exact: true }).waitFor();
     await chooseAction(page, "Delete by force");
     await kubectl(["wait", "--for=delete", "pod/stubborn", "--timeout=60s"]);
   });
