@@ -60,7 +60,8 @@ export async function startCluster({ images, registryImages, folder, kubectl }) 
         `'${kubectl}' --kubeconfig=${kubeconfig} wait --for=condition=Ready node/${node.name}`,
       );
     });
-    await startRegistry([...started.machine.prefix, ...SAGONG], registryImages);
+    const registryLog = join(folder, `${node.name}-registry.log`);
+    await startRegistry([...started.machine.prefix, ...SAGONG], registryImages, registryLog);
     return started.machine;
   };
   try {
