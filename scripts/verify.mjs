@@ -3,7 +3,7 @@
 import { runNamedScript } from "./lib/run-named.mjs";
 
 await runNamedScript("verify", {
-  release: "all the evidence for a release, on one commit, with one record",
+  release: "all the evidence for a release, with one record",
   simulate: "the store in virtual time, with faults",
   "simulate-group": "Raft's core in groups whose members change",
   "simulate-space": "members that fill small disks and quotas, and their cure, in virtual time",

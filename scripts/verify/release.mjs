@@ -1,24 +1,24 @@
 // @ts-check
-/** `npm run verify -- release`: runs all the evidence for a release on one commit, and writes one record. */
+/** `npm run verify -- release`: runs all the evidence for a release, and writes one record. */
 import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { root } from "../lib/prepare.mjs";
-import { cloneCommit, describeMismatch, openRecord } from "./release/checkout.mjs";
+import { cloneCommit, findStaleReason, readCleanCommit } from "./release/checkout.mjs";
 import { findAttempt, readRecord, RECORD_PATH, saveAttempt } from "./release/record.mjs";
 import { runStep } from "./release/run-step.mjs";
 import { INPUTS, STEPS } from "./release/steps.mjs";
 
 const HELP = `npm run verify -- release [flags]
 
-  Runs each step that has not passed yet, in a fresh clone of one commit, and adds its result to
-  ${RECORD_PATH}. Most steps need Linux, root and \`npm run tools\`.
+  Runs each step that has not passed or is stale, in a fresh clone of HEAD, and adds its result to
+  ${RECORD_PATH}. A step is stale if a file that it exercises has changed since its commit.
+  Needs Node 24 or 26. Most steps also need Linux, root and \`npm run tools\`.
 
-  --list                 list the steps with their status, expected minutes and command
+  --list                 list the steps with their status, commit, expected minutes and command
   --only STEP,…          run these steps, even if they have passed
-  --new                  discard the record if it is of another commit than HEAD
   --e2e FILE             Kubernetes' e2e.test
   --images DIR           the images of its tests; a missing folder is filled
   --etcd FILE            the etcd to compare with
@@ -27,11 +27,11 @@ const HELP = `npm run verify -- release [flags]
   Exit code: 0 all chosen steps have passed; 1 a step has not; 2 the run could not start or continue.`;
 
 const VERSION_TIMEOUT_MS = 30_000;
+const NODE_MAJORS = [24, 26];
 
 const { flags } = readCommandLine(HELP, {
   list: { type: "boolean" },
   only: { type: "list" },
-  new: { type: "boolean" },
   e2e: { type: "string" },
   images: { type: "string" },
   etcd: { type: "string" },
@@ -51,24 +51,26 @@ try {
 }
 
 function listSteps() {
-  const record = readRecord(root);
-  for (const { name, minutes, command } of STEPS) {
-    if (only && !only.includes(name)) continue;
-    const status = findAttempt(record, name)?.status ?? "did not run";
-    console.log(
-      `${name.padEnd(18)}${status.padEnd(16)}${`${minutes}`.padStart(3)} min  ${command}`,
-    );
+  const states = readStates();
+  for (const { step, attempt, staleReason } of states) {
+    const status = attempt ? `${attempt.status} on ${attempt.commit.slice(0, 9)}` : "did not run";
+    console.log(`${step.name.padEnd(18)}${status}${staleReason ? `, stale: ${staleReason}` : ""}`);
+    console.log(`${`${step.minutes} min`.padStart(16)}  ${step.command}`);
   }
-  const minutes = selectSteps(record).reduce((sum, step) => sum + step.minutes, 0);
+  const minutes = states.filter(isDue).reduce((sum, { step }) => sum + step.minutes, 0);
   console.log(`\nLeft to run: about ${minutes} min on two cores`);
-  if (record) console.log(describeMismatch(root, record.commit) ?? `Commit ${record.commit}`);
 }
 
 async function runSteps() {
+  if (!NODE_MAJORS.includes(Number.parseInt(process.versions.node, 10)))
+    throw new Error(
+      `this is Node ${process.versions.node}, expected ${NODE_MAJORS.join(" or ")}. ` +
+        "After npm run tools, put .tools/node-26/bin first in PATH",
+    );
   const inputs = INPUTS.map(readInput);
-  const { commit } = await openRecord(root, { isNew: flags.new });
-  const steps = selectSteps(readRecord(root));
-  if (steps.length === 0) return console.log(`All steps have passed on commit ${commit}`);
+  const commit = readCleanCommit(root);
+  const steps = readStates().filter(isDue);
+  if (steps.length === 0) return console.log("All steps have passed, and none is stale");
   const logs = mkdtempSync(join(tmpdir(), "sagong-release-"));
   chmodSync(logs, 0o755); // Some tests run the clone as another user.
   const clone = join(logs, "sagong");
@@ -77,14 +79,15 @@ async function runSteps() {
   console.log(`Commit ${commit}; logs in ${logs}/STEP/output.log`);
   try {
     cloneCommit(root, commit, clone);
-    for (const step of steps) {
+    for (const { step, stale } of steps) {
       console.log(`${step.name}: about ${step.minutes} min …`);
       const { status, reason, seconds } = await runStep(step, {
         clone,
+        commit,
         logs,
         inputs,
         signal: stopping.signal,
-        save: (attempt) => saveAttempt(root, commit, attempt),
+        save: (attempt) => saveAttempt(root, attempt, stale),
       });
       console.log(`${step.name}: ${status} (${reason ?? `${seconds} s`})`);
       if (status !== "passed") process.exitCode = 1;
@@ -96,11 +99,21 @@ async function runSteps() {
   console.log(`Wrote ${RECORD_PATH}. To update the docs, run npm run generate`);
 }
 
-/** @param {import("./release/record.mjs").ReleaseRecord | undefined} record */
-function selectSteps(record) {
-  return STEPS.filter(
-    ({ name }) => only?.includes(name) ?? findAttempt(record, name)?.status !== "passed",
-  );
+/** Returns each chosen step with the attempt that counts, and its stale attempts. */
+function readStates() {
+  const record = readRecord(root);
+  return STEPS.filter(({ name }) => only?.includes(name) ?? true).map((step) => {
+    const attempts = record?.attempts.filter((one) => one.step === step.name) ?? [];
+    const reasons = new Map(attempts.map((one) => [one, findStaleReason(root, step, one)]));
+    const attempt = findAttempt(record, step.name);
+    const stale = attempts.filter((one) => reasons.get(one) !== undefined);
+    return { step, attempt, stale, staleReason: attempt && reasons.get(attempt) };
+  });
+}
+
+/** @param {ReturnType<typeof readStates>[number]} state */
+function isDue({ attempt, staleReason }) {
+  return only !== undefined || attempt?.status !== "passed" || staleReason !== undefined;
 }
 
 /** Exits if a given program does not run. @param {(typeof INPUTS)[number]} input */

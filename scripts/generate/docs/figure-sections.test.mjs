@@ -15,7 +15,7 @@ it("a section shows that its step failed, and counts explained and missing tests
     attemptOf("conformance", "failed", ["passed", "failed", "missing"]),
     attemptOf("wide", "passed", ["passed", "explained", "explained", "explained", "skipped"]),
   ];
-  const sections = figureSections({ version: "1.0.0", commit: "a", attempts });
+  const sections = figureSections({ attempts });
   expect(sections["suites-summary"]).toMatch(/`conformance`.*failed[^]*1 of 3 conf.*1 of 4 other/);
   expect(sections["suites"]).toContain("| 1 | failed: `<b> a` |\n| 3 | No cloud. |");
 });
@@ -31,5 +31,6 @@ function attemptOf(step, status, verdicts) {
     seconds: 1,
     reason: "No cloud.",
   }));
-  return { step, status, startedAt: "", command: "", machine: "", figures: summarizeRows(rows) };
+  const figures = summarizeRows(rows);
+  return { step, commit: "", status, startedAt: "", command: "", machine: "", figures };
 }

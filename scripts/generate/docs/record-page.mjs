@@ -1,5 +1,5 @@
 // @ts-check
-/** The page of the release record. It lists every step, and every failure on the commit. Pure. */
+/** The page of the release record. It depends only on the record, so later commits do not change it. Pure. */
 import { findAttempt, RECORD_PATH } from "../../verify/release/record.mjs";
 import { STEPS } from "../../verify/release/steps.mjs";
 import { SUMMARIES } from "../../verify/release/summaries.mjs";
@@ -17,10 +17,11 @@ export function recordPage(record) {
   return [
     "# Release record",
     GENERATED_NOTE,
-    "[`npm run verify -- release`](../contribute/verification.md#a-release) runs these steps on one commit.",
+    "[`npm run verify -- release`](../contribute/verification.md#a-release) runs these steps. Each result is that of the commit in its row.\n" +
+      "To see which results are stale in your clone, run `npm run verify -- release --list`.",
     record ? describeRun(record) : "**No run is recorded yet.**",
     table(
-      ["step", "status", "checks", "minutes:", "result"],
+      ["step", "status", "commit", "Node", "checks", "minutes:", "result"],
       STEPS.map((step) => rowOf(record, step)),
     ),
     ...(failures.length > 0 ? ["## Failures", ...failures.map(describeFailure)] : []),
@@ -32,15 +33,14 @@ export function recordPage(record) {
 
 /** @param {ReleaseRecord} record */
 function describeRun(record) {
-  const { version, commit, attempts } = record;
+  const { attempts } = record;
   const passed = STEPS.filter(({ name }) => findAttempt(record, name)?.status === "passed");
   const programs = attempts.flatMap((one) => Object.entries(one.programs ?? {}));
   const list = (/** @type {string[]} */ texts) => [...new Set(texts)].join("; ") || "none";
   return [
     `- **Result:** ${passed.length} of ${STEPS.length} steps passed. \`${RECORD_PATH}\` has all figures.`,
-    `- **Version:** ${version}, commit \`${commit}\`.`,
     `- **Dates:** ${list(attempts.map(({ startedAt }) => startedAt.slice(0, 10)))}.`,
-    `- **Machine:** ${list(attempts.map(({ machine }) => machine))}. The benchmarks use Node 26.`,
+    `- **Machine:** ${list(attempts.map(({ machine }) => machine.replace(/, Node .*/, "")))}.`,
     `- **Other programs:** ${list(programs.map((entry) => entry.join(" ")))}.`,
   ].join("\n");
 }
@@ -48,8 +48,8 @@ function describeRun(record) {
 /** @param {ReleaseRecord | undefined} record @param {(typeof STEPS)[number]} step */
 function rowOf(record, { name, checks, summary }) {
   const attempt = findAttempt(record, name);
-  if (!record || !attempt) return [`\`${name}\``, "did not run", checks, "", ""];
-  const { status, seconds, figures, reason = "" } = attempt;
+  if (!record || !attempt) return [`\`${name}\``, "did not run", "", "", checks, "", ""];
+  const { status, commit, command, machine, seconds, figures, reason = "" } = attempt;
   const earlier = record.attempts.filter(
     (one) => one !== attempt && one.step === name && one.status === "failed",
   );
@@ -57,6 +57,8 @@ function rowOf(record, { name, checks, summary }) {
   return [
     `\`${name}\``,
     (status === "passed" ? status : `**${status}**`) + note,
+    commit.slice(0, 9),
+    (/\.tools\/node-(\d+)/.exec(command) ?? /Node (\d+)/.exec(machine))?.[1] ?? "",
     checks,
     seconds === undefined ? "" : (seconds / 60).toFixed(1),
     summary && figures ? SUMMARIES[summary](figures) : reason,

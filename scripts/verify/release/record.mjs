@@ -1,5 +1,5 @@
 // @ts-check
-/** The record of a release: every attempt at a step on one commit, oldest first. */
+/** The record of a release: the attempts at each step with their commits, oldest first. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -8,6 +8,7 @@ import { writeJson } from "../../lib/write-json.mjs";
 /**
  * @typedef {object} Attempt
  * @property {string} step
+ * @property {string} commit
  * @property {string} startedAt
  * @property {"passed" | "failed" | "unfinished" | "lacks a program"} status
  * @property {string} command
@@ -18,7 +19,7 @@ import { writeJson } from "../../lib/write-json.mjs";
  * @property {string[]} [lastLines] of the output, unless the step has passed
  * @property {any} [figures] the command's JSON
  */
-/** @typedef {{ version: string, commit: string, attempts: readonly Attempt[] }} ReleaseRecord */
+/** @typedef {{ attempts: readonly Attempt[] }} ReleaseRecord */
 
 export const RECORD_PATH = "docs/release-record.json";
 const LOCK_TRIES_MAX = 200;
@@ -41,39 +42,41 @@ export function readRecord(root) {
  */
 export function findAttempt(record, step) {
   const attempts = record?.attempts.filter((one) => one.step === step) ?? [];
-  return (
-    attempts.findLast(({ status }) => status === "passed" || status === "failed") ?? attempts.at(-1)
-  );
+  return attempts.findLast(hasResult) ?? attempts.at(-1);
 }
 
 /**
  * Adds an attempt, or replaces its earlier state. Also drops the step's note of a missing program.
- * @param {string} root @param {string} commit @param {Attempt} attempt
+ * The step's stale attempts stay until the new one has a result.
+ * @param {string} root @param {Attempt} attempt @param {readonly Attempt[]} stale
  */
-export async function saveAttempt(root, commit, attempt) {
+export async function saveAttempt(root, attempt, stale = []) {
+  const replaced = hasResult(attempt) ? [attempt, ...stale] : [attempt];
+  /** @param {Attempt} old */
+  const isReplaced = ({ step, startedAt, status }) =>
+    step === attempt.step &&
+    (status === "lacks a program" || replaced.some((one) => one.startedAt === startedAt));
   await updateRecord(root, (record) => {
-    if (record?.commit !== commit)
-      throw new Error(`${RECORD_PATH} is now of commit ${record?.commit}, expected ${commit}`);
-    const kept = record.attempts.filter(
-      ({ step, startedAt, status }) =>
-        step !== attempt.step || (startedAt !== attempt.startedAt && status !== "lacks a program"),
-    );
-    return { ...record, attempts: [...kept, attempt] };
+    const kept = record?.attempts.filter((one) => !isReplaced(one)) ?? [];
+    return { attempts: [...kept, attempt] };
   });
+}
+
+/** @param {Attempt} attempt */
+function hasResult({ status }) {
+  return status === "passed" || status === "failed";
 }
 
 /**
  * Changes the record while other processes wait. As in git, the lock file becomes the new file.
  * @param {string} root @param {(record: ReleaseRecord | undefined) => ReleaseRecord} change
  */
-export async function updateRecord(root, change) {
+async function updateRecord(root, change) {
   const lock = join(root, `${RECORD_PATH}.lock`);
   await createLock(lock);
   try {
-    const record = change(readRecord(root));
-    writeJson(lock, record);
+    writeJson(lock, change(readRecord(root)));
     renameSync(lock, join(root, RECORD_PATH));
-    return record;
   } catch (error) {
     rmSync(lock);
     throw error;

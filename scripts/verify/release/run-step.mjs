@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir, type } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 
@@ -14,6 +14,7 @@ import { stripVTControlCharacters } from "node:util";
 /**
  * @typedef {object} Run
  * @property {string} clone
+ * @property {string} commit of the clone
  * @property {string} logs gets a folder for each step
  * @property {readonly Input[]} inputs
  * @property {AbortSignal} signal
@@ -37,6 +38,7 @@ export async function runStep(step, run) {
   /** @type {Attempt} */
   let attempt = {
     step: step.name,
+    commit: run.commit,
     startedAt: new Date().toISOString(),
     status: "unfinished",
     command: step.command,
@@ -75,8 +77,10 @@ async function runCommand({ name, command, minutes }, { clone, logs, inputs, sig
   const limitMinutes = 3 * minutes + 10;
   const timeout = AbortSignal.timeout(limitMinutes * 60_000);
   const startedMs = performance.now();
+  // The commands must find the Node that the attempt names.
+  const PATH = [dirname(process.execPath), process.env["PATH"]].join(delimiter);
   // Under CI=true, a test without its program fails instead of being skipped.
-  const env = { ...process.env, ...variables, CI: "true" };
+  const env = { ...process.env, ...variables, PATH, CI: "true" };
   const code = await runShell(command, {
     cwd: clone,
     env,
