@@ -9,10 +9,8 @@ import { GENERATED_NOTE, table } from "./markdown.mjs";
 
 /** @param {ReleaseRecord | undefined} record */
 export function recordPage(record) {
-  const failures =
-    record?.attempts.filter(({ status }) => status === "failed" || status === "unfinished") ?? [];
   const commands = STEPS.map(
-    (step) => `# ${step.name}\n${(findAttempt(record, step.name) ?? step).command}`,
+    (step) => `- **${step.name}:** \`${(findAttempt(record, step.name) ?? step).command}\``,
   );
   return [
     "# Release record",
@@ -24,10 +22,9 @@ export function recordPage(record) {
       ["step", "status", "commit", "Node", "checks", "minutes:", "result"],
       STEPS.map((step) => rowOf(record, step)),
     ),
-    ...(failures.length > 0 ? ["## Failures", ...failures.map(describeFailure)] : []),
     "## Commands",
     "Each command runs with `CI=true`. `$JSON` is the file for its figures, and `$LOGS` is a folder. Flags set the other variables.",
-    `\`\`\`sh\n${commands.join("\n")}\n\`\`\``,
+    commands.join("\n"),
   ].join("\n\n");
 }
 
@@ -38,7 +35,7 @@ function describeRun(record) {
   const programs = attempts.flatMap((one) => Object.entries(one.programs ?? {}));
   const list = (/** @type {string[]} */ texts) => [...new Set(texts)].join("; ") || "none";
   return [
-    `- **Result:** ${passed.length} of ${STEPS.length} steps passed. \`${RECORD_PATH}\` has all figures.`,
+    `- **Result:** ${passed.length} of ${STEPS.length} steps passed. \`${RECORD_PATH}\` has all figures, and the last output of each failure.`,
     `- **Dates:** ${list(attempts.map(({ startedAt }) => startedAt.slice(0, 10)))}.`,
     `- **Machine:** ${list(attempts.map(({ machine }) => machine.replace(/, Node .*/, "")))}.`,
     `- **Other programs:** ${list(programs.map((entry) => entry.join(" ")))}.`,
@@ -53,7 +50,7 @@ function rowOf(record, { name, checks, summary }) {
   const earlier = record.attempts.filter(
     (one) => one !== attempt && one.step === name && one.status === "failed",
   );
-  const note = earlier.length > 0 ? `, [failed ${earlier.length} × before](#failures)` : "";
+  const note = earlier.length > 0 ? `, failed ${earlier.length} × before` : "";
   return [
     `\`${name}\``,
     (status === "passed" ? status : `**${status}**`) + note,
@@ -63,11 +60,4 @@ function rowOf(record, { name, checks, summary }) {
     seconds === undefined ? "" : (seconds / 60).toFixed(1),
     summary && figures ? SUMMARIES[summary](figures) : reason,
   ];
-}
-
-/** @param {import("../../verify/release/record.mjs").Attempt} attempt */
-function describeFailure({ step, startedAt, reason = "left no result", lastLines }) {
-  const title = `\`${step}\`, started at ${startedAt.slice(0, 16).replace("T", " ")} UTC: ${reason}.`;
-  if (!lastLines) return title;
-  return `${title} Its last lines:\n\n\`\`\`text\n${lastLines.join("\n").replaceAll("```", "'''")}\n\`\`\``;
 }

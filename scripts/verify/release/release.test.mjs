@@ -22,12 +22,16 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it("the page keeps a failure after the step has passed, without the machine's paths", async () => {
+it("the record keeps a failure after the step has passed, without the machine's paths", async () => {
   await run('echo "cannot start $ETCD"; exit 3');
   await run(`echo '{"passed":1200,"skipped":2,"failures":[]}' >"$JSON"`);
   const page = recordPage(readRecord(root));
-  expect(page).toMatch(/`ci` \| passed, \[failed 1 × before.*1,200 passed, 2 skipped/);
-  expect(page).toMatch(/ended with 3[^]*cannot start \$ETCD/);
+  expect(page).toMatch(/`ci` \| passed, failed 1 × before.*1,200 passed, 2 skipped/);
+  expect(page).not.toContain("cannot start");
+  expect(readRecord(root)?.attempts[0]).toMatchObject({
+    reason: "ended with 3",
+    lastLines: ["cannot start $ETCD"],
+  });
   expect(page).toContain("`soak` | did not run");
 });
 
