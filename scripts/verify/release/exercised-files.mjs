@@ -16,8 +16,8 @@ const TEST = /\.test\.\w+$|^packages\/[^/]+\/test\/.*\.ts$/;
 /** These files count only for the steps that reach them. All others count for every step. */
 const OPTIONAL =
   /^(?:packages|test|docs|examples|site)\/|^scripts\/(?!build\/)|^\.(?:ci|git|ox)|^vitest\./;
-/** Folders of unrelated files. In any other folder, a file may load the others by computed names. */
-const MIXED_FOLDER = /^(?:scripts|scripts\/(?:bench|lib|verify)|test|test\/support)\/$/;
+/** Folders of unrelated files, which never count as a whole. */
+const MIXED_FOLDER = /^(?:packages|scripts|scripts\/(?:bench|lib|verify)|test|test\/support)\/$/;
 const COMMENT_LINE = /^\s*(?:\/\/.*|\/\*\*|\* .*|\/\*\*.*\*\/)$/gm;
 
 /**
@@ -32,8 +32,10 @@ export function exercisedFiles({ command, summary }, sources) {
   // A set's loop also visits the items that are added meanwhile.
   const reached = new Set([entry, ...findReferences(entry, command, sources)]);
   for (const path of reached) for (const next of findNext(path, sources)) reached.add(next);
-  const folders = [...new Set([...reached].map((path) => path.replace(/[^/]*$/, "")))].filter(
-    (folder) => folder !== "" && !MIXED_FOLDER.test(folder),
+  // The script's own folders count as a whole, because it may load their files by computed names.
+  const own = findNext(entry, sources).map((path) => path.replace(/[^/]*$/, ""));
+  const folders = [...own, ...reached].filter(
+    (path) => path.endsWith("/") && !MIXED_FOLDER.test(path),
   );
   return (path) => {
     // System tests also run the docs and the examples.
@@ -67,7 +69,7 @@ function findReferences(from, text, { paths }) {
     .map(([, name]) => `packages/${name}/`)
     .filter((folder) => paths.has(`${folder}package.json`));
   const named = [...new Set(code.match(/[\w./-]+/g))]
-    .filter((word) => /\w\/\w|\.(?:m?js|json|ts|sh|yaml)$/.test(word))
+    .filter((word) => /\w\/|\.(?:m?js|json|ts|sh|yaml)$/.test(word))
     .flatMap((word) => [posix.join(".", word), posix.join(from, "..", word)])
     .map((path) => path.replace(/^test\/dist\//, "test/").replace(/\/$/, ""))
     .flatMap((path) => [path, path.replace(/\.js$/, ".ts"), `${path}/`])

@@ -16,6 +16,7 @@ it.each([
   ["test/console/support/any.ts", BROAD],
   ["packages/kv/README.md", BROAD],
   ["scripts/verify/soak.mjs", [...BROAD, "soak"]],
+  ["scripts/verify/conformance/registry.mjs", [...BROAD, "conformance", "wide"]],
   ["test/deploy/shop/any.yaml", [...BROAD, "deploy"]],
   ["test/fuzz/targets/any.ts", [...BROAD, "fuzz"]],
   ["packages/raft/src/any.ts", ALL],
