@@ -14,13 +14,14 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { install, root } from "./prepare.mjs";
 
 /** The commits of the releases. test/support/tools.ts has the same list. */
-export const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942"];
+export const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a"];
 const SHIPPED = ["package.json", "bin", "dist"];
 
 /** Builds each release in `.tools/released/COMMIT` if it is missing. @param {string} tools */
@@ -82,6 +83,11 @@ export function unpackCommit(commit, folder) {
 /** Bundles the commit with its own scripts. @param {string} commit @param {string} folder */
 async function bundle(commit, folder) {
   unpackCommit(commit, folder);
+  // The bundler stamps the program with git's HEAD, which would otherwise be that of the clone.
+  const head = execFileSync("git", ["rev-parse", commit], { cwd: root });
+  for (const name of ["objects", "refs"])
+    mkdirSync(join(folder, ".git", name), { recursive: true });
+  writeFileSync(join(folder, ".git/HEAD"), head);
   /** @param {string} path */
   const load = (path) => import(pathToFileURL(join(folder, path)).href);
   const hasBuildFolder = existsSync(join(folder, "scripts/build"));

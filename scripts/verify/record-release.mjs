@@ -7,7 +7,7 @@ import { prepare, root } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- record-release COMMIT
 
-  Records the exports, types, commands, flags, ports, routes and exit codes of a release in
+  Records the exports, types, commands, flags, ports, routes, MCP tools and exit codes of a release in
   test/package/compatibility/released. It starts that release at the default ports. Needs Linux.
   First add the commit to scripts/lib/install-release.mjs and test/support/tools.ts, and run
   \`npm run tools\`.`;

@@ -34,7 +34,7 @@ describe("commands and flags", () => {
   });
 });
 
-describe.runIf(process.platform === "linux")("ports, routes and exit codes", () => {
+describe.runIf(process.platform === "linux")("ports, routes, MCP tools and exit codes", () => {
   let now: Facts;
   beforeAll(async () => void (now = new Map(await clusterFacts(CLONE))), 300_000);
 
@@ -52,6 +52,21 @@ it("detects the breaking changes relative to commit ade8ad53", () => {
     ]),
   );
   expect(findBrokenFacts(old.cluster, later.cluster)).toContain("port 7443 is gone");
+});
+
+it.each([
+  "sagong mcp --allow-changes",
+  "mcp logs argument tailLines default",
+  "mcp plan(manifests) .planId",
+  "sagong start --in podman",
+  "sagong dev --in docker",
+  "sagong start --experimental-transport grpc-js",
+  "sagong store --experimental-guarded-prefix",
+  "--runtime-config=api/all=true /apis/resource.k8s.io/v1alpha3/devicetaintrules",
+  "--runtime-config=api/all=true /apis/resource.k8s.io/v1beta2/resourceclaims",
+])("the record of 0.2.0 has the experimental %s", (subject) => {
+  const { commands, cluster } = readRecord("0dac0e76a");
+  expect(commands.get(subject) ?? cluster.get(subject)).toBeDefined();
 });
 
 function correctionsFor(commit: string, part: string): readonly string[] {

@@ -16,7 +16,7 @@ import {
   parseEtcdctlKeys,
 } from "./support/released-records.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool, RELEASES, run } from "../support/tools.js";
+import { findTool, isSince, RELEASES, run } from "../support/tools.js";
 
 const OLDEST = "e44a8b7";
 const ETCDCTL = findTool("etcdctl");
@@ -29,11 +29,6 @@ const isMissing = !hasTools || FOLDERS.some(({ folder }) => folder === "");
 /** The history in the folders would end after a day. */
 const TEN_YEARS = "87600h";
 const ALL_KEYS = ["get", "--prefix", "", "-w", "json"];
-
-/** Whether `commit` is the release `first` or a later one. */
-function isSince(first: (typeof RELEASES)[number], commit: string): boolean {
-  return RELEASES.slice(RELEASES.indexOf(first)).some((one) => one === commit);
-}
 
 async function unpack(archive: string, into: string): Promise<void> {
   const { code, stderr } = await run("tar", ["-xzf", archive, "-C", into]);

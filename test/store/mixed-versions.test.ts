@@ -12,7 +12,7 @@ import { MaintenanceService } from "@sagong/kv/testing";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { UPGRADED_RELEASES } from "../support/repetitions.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findRelease } from "../support/tools.js";
+import { findRelease, isSince } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
@@ -47,7 +47,8 @@ describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s
       let output = "";
       for (const programs of [current, members.map(() => release)]) {
         for (const [i, member] of members.entries()) {
-          if (member.program === release) await moveLeaderAway(member, members);
+          if (member.program === release && !isSince("0dac0e76a", commit))
+            await moveLeaderAway(member, members);
           await member.end("SIGTERM");
           output += member.output;
           member.program = programs[i] ?? "";

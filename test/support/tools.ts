@@ -52,7 +52,12 @@ export function findModule(name: keyof typeof MODULES): string | undefined {
 }
 
 /** The commits of the releases, oldest first. */
-export const RELEASES = ["9b27a4f2", "ade8ad53", "5074c7942"] as const;
+export const RELEASES = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a"] as const;
+
+/** Whether `commit` is the release `first` or a later one. */
+export function isSince(first: (typeof RELEASES)[number], commit: string): boolean {
+  return RELEASES.slice(RELEASES.indexOf(first)).some((one) => one === commit);
+}
 
 /**
  * Program of a released version; undefined if it is not installed. A missing release does not fail

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 
-/** Released servers ignore this definition. Later ones serve the same routes through it. */
+/** Servers of 0.1.0 ignore this definition. Later ones serve the same routes through it. */
 export const ROUTE_DEFINITION = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -1,9 +1,10 @@
-/** Starts a version's cluster as a user would, and notes its ports, routes and exit codes. Needs Linux. */
+/** Starts a version's cluster as a user would, and notes its ports, routes, MCP tools and exit codes. Needs Linux. */
 import assert from "node:assert/strict";
 import { LocalCluster } from "../../support/local-cluster.js";
 import { retryUntil } from "../../support/until.js";
 import { exitFacts } from "./exit-facts.js";
 import type { Fact } from "./facts.js";
+import { mcpFacts } from "./mcp-facts.js";
 import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, readListeningPorts, Prober } from "./port-facts.js";
 import type { Version } from "./versions.js";
 
@@ -13,20 +14,23 @@ const STORE_PORT = 2379;
 /** Open only without an offset. */
 const BROWSER_PORT = 10_008;
 const API_PORT = 6443;
+const ALL_APIS = "--runtime-config=api/all=true";
 
 export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
   let defaults: readonly number[] = [];
-  const plain = await withCluster(version.program, 0, async (cluster, ports) => {
+  const { program } = version;
+  const plain = await withCluster(program, 0, [], async (cluster, ports) => {
     const prober = new Prober(cluster.dataDir);
     const facts = [
       ...(await exitFacts(version, cluster)),
+      ...(await mcpFacts(version, cluster)),
       ...(await prober.resourceFacts(`https://127.0.0.1:${API_PORT}`)),
     ];
     defaults = ports();
     for (const port of defaults) facts.push(...(await prober.routeFacts(port, ALL_ROUTES)));
     return [...facts, ...(await grpcFacts(STORE_PORT))];
   });
-  const moved = await withCluster(version.program, OFFSET, async ({ dataDir }, ports) => {
+  const moved = await withCluster(program, OFFSET, [ALL_APIS], async ({ dataDir }, ports) => {
     const prober = new Prober(dataDir);
     // DNS and ingresses open their ports after the cluster is ready.
     const late = defaults
@@ -38,7 +42,12 @@ export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
         [],
       ),
     );
-    return (await Promise.all(ports().map((port) => prober.routeFacts(port, BASIC_ROUTES)))).flat();
+    const routes = await Promise.all(ports().map((port) => prober.routeFacts(port, BASIC_ROUTES)));
+    const resources = await prober.resourceFacts(`https://127.0.0.1:${API_PORT + OFFSET}`);
+    const alphaAndBeta = resources
+      .filter(([subject]) => /\/v\d+(?:alpha|beta)/.test(subject))
+      .map(([subject, value]): Fact => [`${ALL_APIS} ${subject}`, value]);
+    return [...routes.flat(), ...alphaAndBeta];
   });
   return [...plain, ...moved];
 }
@@ -46,11 +55,12 @@ export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
 async function withCluster(
   program: string,
   offset: number,
+  flags: readonly string[],
   use: (cluster: LocalCluster, ports: () => readonly number[]) => Promise<readonly Fact[]>,
 ): Promise<readonly Fact[]> {
   const before = new Set(readListeningPorts());
   const ports = (): readonly number[] => readListeningPorts().filter((port) => !before.has(port));
-  const cluster = new LocalCluster(offset, ["--container-runtime=process"], {
+  const cluster = new LocalCluster(offset, ["--container-runtime=process", ...flags], {
     command: [process.execPath, program],
     cwd: process.cwd(),
     env: {},
