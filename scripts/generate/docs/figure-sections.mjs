@@ -22,7 +22,7 @@ const SECTIONS = {
   ],
   deploy: [["deploy"], text.deployTable],
   "summary-chart": [
-    ["bench-store", "bench-api"],
+    ["bench-store", "bench-memory", "bench-api"],
     () =>
       "![Sagong's speed as a multiple of that of etcd and kube-apiserver, by load](docs/bench/summary.svg)",
   ],
@@ -63,9 +63,10 @@ export function figureSections(record) {
 export function chartFiles(record) {
   const store = findAttempt(record, "bench-store")?.figures;
   const api = findAttempt(record, "bench-api")?.figures;
+  const largeStore = findAttempt(record, "bench-memory")?.figures;
   /** @type {Map<string, string>} */
   const charts = new Map();
   if (store) charts.set("docs/bench/store.svg", chartSvg(store.rows, store.machine));
-  if (store && api) charts.set("docs/bench/summary.svg", summaryChartSvg(store, api));
+  if (store && api) charts.set("docs/bench/summary.svg", summaryChartSvg(store, api, largeStore));
   return charts;
 }
