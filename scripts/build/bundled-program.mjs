@@ -11,8 +11,8 @@ import { isCurrent } from "./last-change.mjs";
 import { root } from "../lib/prepare.mjs";
 
 export const BUNDLE_FOLDER = `${root}node_modules/.cache/sagong`;
-/** Each `npm run build` that changes the program writes this file (share-shapes.mjs). */
-const BUILD_STAMP = `${root}node_modules/.cache/sagong-shapes`;
+/** Each `npm run build` that changes the program writes this file (stamp-build.mjs). */
+const BUILD_STAMP = `${root}node_modules/.cache/sagong-build`;
 
 /**
  * Bundles the program if a source has changed since the last bundle, or if a newer build would run

@@ -48,7 +48,7 @@ export function install({ tools = true } = {}) {
 export function build(projects = [], { checksTypes = true } = {}) {
   const tsc = `${root}node_modules/typescript/bin/tsc`;
   const node = process.execPath;
-  const scripts = ["share-shapes", "page"].map((name) => `${root}scripts/build/${name}.mjs`);
+  const scripts = ["stamp-build", "page"].map((name) => `${root}scripts/build/${name}.mjs`);
   runStep(
     "Building",
     [node, tsc, "-b", ...projects, ...(checksTypes ? [] : ["--noCheck"])],

@@ -75,18 +75,6 @@ describe("npm pack", () => {
     expect(await findScriptLoadDifferences(join(root, "dist"), modules)).toEqual([]);
   });
 
-  it("applies withSharedShapes() only to object spreads", async () => {
-    const script = join(root, "scripts/build/shared-shapes.mjs"); // Scripts have no declarations.
-    const { withSharedShapes } = (await import(script)) as {
-      readonly withSharedShapes: (code: string) => string;
-    };
-    const others = listChunks().filter((name) => {
-      const code = readFileSync(join(root, "dist/chunks", name), "utf8");
-      return withSharedShapes(code.replaceAll("...undefined, ", "")) !== code;
-    });
-    expect(others).toEqual([]);
-  });
-
   it("contains no code of build or test libraries", () => {
     const text = readFileSync(join(root, "dist/LICENCES.txt"), "utf8");
     const inside = [...text.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name = ""]) => name);

@@ -59,7 +59,8 @@ export async function compareWithKubeApiServer(options) {
 function runsBundle(checkout) {
   const timeOf = (/** @type {string} */ file) =>
     statSync(`${checkout}/node_modules/.cache/${file}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return timeOf("sagong/program.js") > timeOf("sagong-shapes");
+  // The build's stamp has the second name in earlier releases.
+  return timeOf("sagong/program.js") > (timeOf("sagong-build") || timeOf("sagong-shapes"));
 }
 
 /** @param {Options} options */

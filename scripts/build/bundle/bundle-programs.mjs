@@ -6,7 +6,6 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { rolldown } from "rolldown";
-import { withSharedShapesAsPrinted } from "../shared-shapes.mjs";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
 import { packageOf } from "./libraries.mjs";
 import { mergeChunks } from "./merge-chunks.mjs";
@@ -180,7 +179,7 @@ function lazyEntriesPlugin(root) {
 }
 
 /**
- * Improves the printed code. Removes imports that bind no name. They only run the other chunk's
+ * Removes imports that bind no name. They only run the other chunk's
  * code, and our modules have no side effects when loaded.
  * @returns {import("rolldown").Plugin}
  */
@@ -190,8 +189,7 @@ function tidyOutputPlugin() {
     generateBundle(_, bundle) {
       for (const part of Object.values(bundle)) {
         if (part.type !== "chunk") continue;
-        const code = part.code.replaceAll(/^import "\.[^"]*";\n/gm, "");
-        part.code = withSharedShapesAsPrinted(code);
+        part.code = part.code.replaceAll(/^import "\.[^"]*";\n/gm, "");
       }
     },
   };

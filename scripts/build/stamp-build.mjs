@@ -1,8 +1,5 @@
 // @ts-check
-/**
- * Post-processes the output of the compiler. Only files that changed since the last time are
- * processed.
- */
+/** Part of `npm run build`: records the commit, and the time at which the compiled code last changed. */
 import {
   existsSync,
   mkdirSync,
@@ -13,7 +10,6 @@ import {
   writeFileSync,
 } from "node:fs";
 import { root } from "../lib/prepare.mjs";
-import { shareShapes } from "./shared-shapes.mjs";
 import { commitOf, withCommitStamp } from "./stamp-commit.mjs";
 
 const CACHE = `${root}node_modules/.cache`;
@@ -21,25 +17,28 @@ const CACHE = `${root}node_modules/.cache`;
  * A stamp file. Its modification time is when the last run that found changed files started.
  * `packages/cli/bin/sagong.mjs` compares that time with the bundle's.
  */
-const STAMP = `${CACHE}/sagong-shapes`;
+const STAMP = `${CACHE}/sagong-build`;
 
 const begun = new Date();
-const lastMs = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs;
-let isChanged = stampCommit();
-for (const name of readdirSync(`${root}packages`)) {
-  const folder = `${root}packages/${name}/dist`;
-  if (!statSync(folder, { throwIfNoEntry: false })) continue;
-  if (shareShapes(folder, lastMs)) isChanged = true;
-}
-if (isChanged) {
+const lastMs = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+if (stampCommit() || readdirSync(`${root}packages`).some(hasNewCode)) {
   mkdirSync(CACHE, { recursive: true });
   writeFileSync(STAMP, "");
   utimesSync(STAMP, begun, begun);
 }
 
+/** The console's page does not count, because bundling also writes it. @param {string} name */
+function hasNewCode(name) {
+  const folder = `${root}packages/${name}/dist`;
+  if (!existsSync(folder)) return false;
+  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".js") && !path.startsWith("page/"))
+    .some((path) => statSync(`${folder}/${path}`).mtimeMs >= lastMs);
+}
+
 /**
  * Stamps the commit, and returns whether it differed from the previous one. The file keeps its
- * modification time, as the programs do.
+ * modification time, so that the next run does not take it for new code.
  */
 function stampCommit() {
   const file = `${root}packages/base/dist/versions.js`;
