@@ -10,7 +10,6 @@ import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { checkDependencies } from "./support/artifact-checks.js";
 import { BareRoot, hasBareRoots } from "./support/bare-root.js";
-import { findScriptLoadDifferences } from "./support/differences-as-scripts.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { connectAgent } from "../support/mcp-agent.js";
@@ -69,10 +68,12 @@ describe("npm pack", () => {
     expect(loadedBytes(join(root, "dist"), command)).toBeLessThan(kilobytes * 1_000);
   });
 
-  it("has cacheable scripts with the same exports as their modules", async () => {
-    const modules = listChunks().map((name) => `./chunks/${name}`);
-    expect(modules.length).toBeGreaterThan(100);
-    expect(await findScriptLoadDifferences(join(root, "dist"), modules)).toEqual([]);
+  it("has chunks that all load", async () => {
+    const script = "for (const name of process.argv.slice(1)) await import(`./${name}`)";
+    const args = ["--input-type=module", "--eval", script, ...listChunks()];
+    expect(listChunks().length).toBeGreaterThan(100);
+    const result = await run(process.execPath, args, { cwd: join(root, "dist/chunks") });
+    expect(result).toMatchObject({ code: 0, stderr: "" });
   });
 
   it("contains no code of build or test libraries", () => {
@@ -156,7 +157,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
   });
 });
 
-/** Omits the programs of worker threads, which only Node's own loader reads. */
+/** Omits the programs of worker threads, which cannot run in the main thread. */
 function listChunks(): readonly string[] {
   return readdirSync(join(root, "dist/chunks")).filter(
     (name) => !/^\w+-worker-\w+\.js$/.test(name),

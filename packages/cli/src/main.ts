@@ -5,7 +5,7 @@
 import { writeSync } from "node:fs";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { setFlagsFromString } from "node:v8";
-import { splitComponents } from "@sagong/base";
+import { errorText, hasCode, splitComponents } from "@sagong/base";
 import {
   backgroundClock,
   CONNECT_OPTIONS,
@@ -153,7 +153,9 @@ async function isClusterRunning(): Promise<boolean> {
  * escapes.
  */
 function crash(error: unknown): never {
-  printBug(io, error);
+  if (hasCode(error, "ERR_MODULE_NOT_FOUND"))
+    printError(io, `${errorText(error)}. If sagong was replaced while it ran, restart it.`);
+  else printBug(io, error);
   process.exit(EXIT_FAILURE);
 }
 

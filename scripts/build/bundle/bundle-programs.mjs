@@ -93,9 +93,6 @@ export async function bundlePrograms({ root, folder, external }) {
     },
   });
   await bundle.close();
-  // The program's loader would fail only when a user needs such a chunk.
-  const bad = output.find((part) => part.type === "chunk" && /^export default /m.test(part.code));
-  if (bad) throw new Error(`Cannot bundle: ${bad.fileName} has a default export, expected names`);
   return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
 }
 

@@ -24,7 +24,7 @@ describe("programFiles()", () => {
     const copy = copiedPaths(
       {
         "app/package.json": { dependencies: { level: "1" } },
-        "app/dist/start.code-cache": {},
+        "app/dist/compile-cache/v26/0a1b2c3d": {},
         "node_modules/level/package.json": { optionalDependencies: { mac: "1", absent: "1" } },
         "node_modules/level/build/Release/level.node": {},
         "node_modules/level/prebuilds/darwin-x64+arm64/level.node": {},

@@ -37,7 +37,7 @@ interface Manifest {
 
 /** Types, source maps and caches, and the output of node-gyp. */
 const UNUSED =
-  /\.(?:[cm]?ts|tsx|map|tsbuildinfo|code-cache)$|(?:^|\/)node_modules$|^build\/(?:Release|Debug)$/;
+  /\.(?:[cm]?ts|tsx|map|tsbuildinfo)$|^compile-cache$|(?:^|\/)node_modules$|^build\/(?:Release|Debug)$/;
 
 /** Finds the running program. `entry` is the module in `codeDir` that starts it. */
 export function findOwnProgram(): ProgramLocation & { readonly entry: string } {
