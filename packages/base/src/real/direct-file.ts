@@ -15,27 +15,19 @@
  * D2 a block may be written again with its old content and more. The page cache does the same with
  * whole pages: the old bytes of a rewritten sector are the same before and after.
  */
-import { constants, writeSync } from "node:fs";
+import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { assert } from "../assert.js";
 import { hasCode } from "../error-code.js";
 import { alignedZeros, returnChunk, borrowChunk } from "./aligned-memory.js";
-import { BlockingWritePolicy } from "./blocking-writes.js";
 import { writeAll } from "./write-all.js";
 
 /** The block size that all usual disks and file systems accept. Most accept 512, too. */
 const BLOCK_BYTES = 4_096;
-/**
- * Maximum size of a write that may block this thread. During a larger write, the thread has other
- * work to do.
- */
-const BLOCKING_BYTES_MAX = 2 * BLOCK_BYTES;
 
 export interface DirectFileOptions {
   /** Whether each write is on disk when it resolves (`O_DSYNC`). */
   readonly isDurable: boolean;
-  /** Whether a short durable write may block this thread now. By default, it always may. */
-  readonly mayBlock?: (() => boolean) | undefined;
   /** The block size in bytes: a power of two. Every write is a multiple of it. */
   readonly blockBytes?: number | undefined;
 }
@@ -43,8 +35,6 @@ export interface DirectFileOptions {
 export class DirectFile {
   readonly #handle: FileHandle;
   readonly #blockBytes: number;
-  /** Set only for durable writes, because a caller waits for each durable write. */
-  readonly #blocking: BlockingWritePolicy | undefined;
   /**
    * Set permanently after the first refused write, which means that the disk needs larger blocks.
    */
@@ -56,13 +46,9 @@ export class DirectFile {
   #end = -1;
   readonly #tail: Uint8Array;
 
-  private constructor(
-    handle: FileHandle,
-    { isDurable, mayBlock, blockBytes = BLOCK_BYTES }: DirectFileOptions,
-  ) {
+  private constructor(handle: FileHandle, { blockBytes = BLOCK_BYTES }: DirectFileOptions) {
     this.#handle = handle;
     this.#blockBytes = blockBytes;
-    this.#blocking = isDurable ? new BlockingWritePolicy(mayBlock) : undefined;
     this.#tail = new Uint8Array(blockBytes);
   }
 
@@ -123,22 +109,10 @@ export class DirectFile {
     const [tail, end] = [this.blockStart(filled), this.blockEnd(filled)];
     if (end > 0) {
       chunk.fill(0, filled, end);
-      await this.#writeLastBlocks(chunk.subarray(0, end), at);
+      await writeAll(this.#handle.fd, [chunk.subarray(0, end)], at);
     }
     this.#tail.set(chunk.subarray(tail, filled));
     this.#end = at + filled;
-  }
-
-  /** Writes on this thread if that is faster. */
-  async #writeLastBlocks(blocks: Uint8Array, at: number): Promise<void> {
-    let written = 0;
-    if (blocks.length <= BLOCKING_BYTES_MAX && this.#blocking?.mayBlock()) {
-      const startMs = performance.now();
-      written = writeSync(this.#handle.fd, blocks, 0, blocks.length, at);
-      this.#blocking.recordDuration(performance.now() - startMs);
-      if (written === blocks.length) return;
-    }
-    await writeAll(this.#handle.fd, [blocks.subarray(written)], at + written);
   }
 
   /** Reads the existing content of the block at `at`. */

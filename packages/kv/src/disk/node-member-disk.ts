@@ -40,15 +40,8 @@ const INTERNAL_BLOCKS_MAX = 4_096;
 /** The log's own disk is nearly full below this many reserves. */
 const LOG_RESERVES = 4;
 
-/**
- * `walDir` is a separate location for the log. `mayBlock` tells whether short log writes may block
- * the main thread.
- */
-export function nodeMemberDisk(
-  root: string,
-  walDir?: string,
-  mayBlock?: () => boolean,
-): MemberDisk {
+/** `walDir` is a separate location for the log. */
+export function nodeMemberDisk(root: string, walDir?: string): MemberDisk {
   const member = join(root, "member");
   const storeDir = join(member, "store");
   const logDir = join(member, "log");
@@ -61,7 +54,7 @@ export function nodeMemberDisk(
     openMedium: (options) => openMedium(options, { root, storeDir, walDir }),
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
-    ...fileLogMethods(nodeLogFiles(logDir, { mayBlock })),
+    ...fileLogMethods(nodeLogFiles(logDir)),
     diskSpace: () => measureDiskSpace(root, [identityFile, storeDir, logDir]),
     saveReplaced: (state) => saveReplacedState(member, state),
   };

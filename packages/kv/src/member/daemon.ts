@@ -118,9 +118,7 @@ class Store implements RunningStore {
       clock,
       logger,
       randomSeed,
-      // A member with peers must keep running if its disk hangs, so that it can step down and
-      // report the disk problem.
-      disk = nodeMemberDisk(config.dataDir, config.walDir, () => this.#isOnlyVoter),
+      disk = nodeMemberDisk(config.dataDir, config.walDir),
     } = dependencies;
     // In-memory members skip the native checksum library, to start faster.
     const error = dependencies.disk ? undefined : loadNativeCrc32c();
@@ -133,10 +131,6 @@ class Store implements RunningStore {
     this.#disk = disk;
     this.#heapBytes = dependencies.heapBytes ?? heapLimitBytes();
     this.#signal = dependencies.signal;
-  }
-
-  get #isOnlyVoter(): boolean {
-    return this.#member?.raft.inspect().configuration.voters.length === 1;
   }
 
   get clientUrls(): readonly string[] {

@@ -14,8 +14,6 @@ import type { CachedLogFile } from "./cached-log-file.js";
 export interface DirectLogFileOptions {
   /** Block size of direct writes in bytes: a power of two. */
   readonly blockBytes?: number;
-  /** Whether a short write may block the main thread now. Default: true. */
-  readonly mayBlock?: (() => boolean) | undefined;
 }
 
 export class DirectLogFile implements LogFile {
@@ -40,9 +38,9 @@ export class DirectLogFile implements LogFile {
   static async reopenDirect(
     cached: CachedLogFile,
     path: string,
-    { blockBytes, mayBlock }: DirectLogFileOptions = {},
+    { blockBytes }: DirectLogFileOptions = {},
   ): Promise<DirectLogFile | undefined> {
-    const durable = await DirectFile.open(path, { isDurable: true, blockBytes, mayBlock });
+    const durable = await DirectFile.open(path, { isDurable: true, blockBytes });
     if (!durable) return undefined;
     let plain: DirectFile | undefined;
     try {
