@@ -20,6 +20,8 @@ export async function buildPage() {
     cwd: root,
     input: { console: `${source}/main.tsx` },
     platform: "browser",
+    // Skips the unused icons of lucide, which are most of the modules.
+    experimental: { lazyBarrel: true },
     // Only the page's own modules have side effects when loaded. From all other modules, only the
     // used code is bundled.
     treeshake: {

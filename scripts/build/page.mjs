@@ -1,5 +1,5 @@
 // @ts-check
-/** Part of `npm run build`: builds the page of the web console if a source has changed. */
+/** Builds the page of the web console if a source has changed. */
 import { buildPage } from "./build-page.mjs";
 import { isCurrent } from "./last-change.mjs";
 import { root } from "../lib/prepare.mjs";

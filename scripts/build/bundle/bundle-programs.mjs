@@ -70,8 +70,18 @@ export async function bundlePrograms({ root, folder, external }) {
     chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}.js`,
     assetFileNames: "[name][extname]",
   };
-  const { output: split } = await bundle.generate(options);
-  const files = mergeChunks(split.filter((part) => part.type === "chunk"));
+  const { output: split } = await bundle.generate({ ...options, minify: false });
+  const files = mergeChunks(
+    split
+      .filter((part) => part.type === "chunk")
+      // The bundler's own objects have slow getters.
+      .map(({ fileName, code, moduleIds, facadeModuleId }) => ({
+        fileName,
+        code,
+        moduleIds,
+        facadeModuleId,
+      })),
+  );
   const fileOf = new Map(
     files.flatMap((chunks) => {
       const longest = chunks.reduce((a, b) => (b.code.length > a.code.length ? b : a));
@@ -114,10 +124,13 @@ function commitPlugin(root) {
  * @returns {import("rolldown").Plugin}
  */
 function workersPlugin(options) {
+  /** Both runs of the bundler need the same code. @type {Map<string, string>} */
+  const sources = new Map();
   return {
     name: "workers",
     transform: {
-      filter: { code: WORKER_URL },
+      // The bundler searches a text much faster than a pattern.
+      filter: { code: '-worker.js", import.meta.url' },
       async handler(code, id) {
         const [url = "", up = "", folder = "", name] = WORKER_URL.exec(code) ?? [];
         const input = resolve(id, "..", up, "src", folder, `${name}.ts`);
@@ -126,13 +139,8 @@ function workersPlugin(options) {
           const chunk = this.emitFile({ type: "chunk", id: input, name });
           return code.replace(url, `new URL(import.meta.ROLLUP_FILE_URL_${chunk})`);
         }
-        const bundle = await rolldown({ ...options, input });
-        const { output } = await bundle.generate({
-          codeSplitting: false,
-          comments: { jsdoc: false },
-        });
-        await bundle.close();
-        const source = output[0].code;
+        const source = sources.get(input) ?? (await bundleWorker({ ...options, input }));
+        sources.set(input, source);
         const hash = createHash("sha256").update(source).digest("hex").slice(0, 8);
         const file = this.emitFile({
           type: "asset",
@@ -143,6 +151,14 @@ function workersPlugin(options) {
       },
     },
   };
+}
+
+/** @param {import("rolldown").InputOptions} options */
+async function bundleWorker(options) {
+  const bundle = await rolldown(options);
+  const { output } = await bundle.generate({ codeSplitting: false, comments: { jsdoc: false } });
+  await bundle.close();
+  return output[0].code;
 }
 
 /**

@@ -130,8 +130,11 @@ function isEntry({ facadeModuleId }) {
 
 /** @param {Part} one @param {Part} other */
 function sharedWeight(one, other) {
+  const [few, many] = one.users.size < other.users.size ? [one, other] : [other, one];
   let sum = 0;
-  for (const [entry, weight] of one.users) if (other.users.has(entry)) sum += weight;
+  few.users.forEach((weight, entry) => {
+    if (many.users.has(entry)) sum += weight;
+  });
   return sum;
 }
 
@@ -181,12 +184,18 @@ function withImports(part) {
  * @param {Part} other
  */
 function wouldCreateCycle(one, other) {
-  return [
-    [one, other],
-    [other, one],
-  ].some(([from, to]) =>
-    [...(from?.imports ?? [])].some((part) => part !== to && to && withImports(part).has(to)),
-  );
+  return importsIndirectly(one, other) || importsIndirectly(other, one);
+}
+
+/** @param {Part} from @param {Part} to */
+function importsIndirectly(from, to) {
+  const found = new Set(from.imports);
+  found.delete(to);
+  for (const { imports } of found) {
+    if (imports.has(to)) return true;
+    for (const imported of imports) found.add(imported);
+  }
+  return false;
 }
 
 /**
@@ -207,7 +216,7 @@ function merge(one, other, parts) {
   parts.delete(one);
   parts.delete(other);
   for (const { imports } of parts) {
-    if (![...imports].some(isOld)) continue;
+    if (!imports.has(one) && !imports.has(other)) continue;
     imports.delete(one);
     imports.delete(other);
     imports.add(merged);
