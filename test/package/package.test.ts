@@ -68,6 +68,12 @@ describe("npm pack", () => {
     expect(loadedBytes(join(root, "dist"), command)).toBeLessThan(kilobytes * 1_000);
   });
 
+  it("imports neither node:http nor node:tls, whose lazy exports slow a start down", () => {
+    const read = (name: string): string => readFileSync(join(root, "dist/chunks", name), "utf8");
+    const eager = /^import .*"node:(?:http|tls)";$/m;
+    expect(listChunks().filter((name) => eager.test(read(name)))).toEqual([]);
+  });
+
   it("has chunks that all load", async () => {
     const script = "for (const name of process.argv.slice(1)) await import(`./${name}`)";
     const args = ["--input-type=module", "--eval", script, ...listChunks()];

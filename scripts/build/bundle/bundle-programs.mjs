@@ -53,6 +53,7 @@ export async function bundlePrograms({ root, folder, external }) {
       commitPlugin(root),
       workersPlugin(common),
       lazyEntriesPlugin(root),
+      requiredBuiltinsPlugin(root),
       tidyOutputPlugin(),
     ],
     onLog: (level, log) => {
@@ -187,6 +188,29 @@ function lazyEntriesPlugin(root) {
     load: {
       filter: { id: /\/packages\/lazy-[^/]+$/ },
       handler: (id) => `export * from ${JSON.stringify(entries.get(id))};`,
+    },
+  };
+}
+
+/**
+ * Loads two of Node's modules with `require`. An `import` evaluates all their lazy exports: Node's
+ * WebSocket client with HTTP/2, and the list of root certificates.
+ * @param {string} root
+ * @returns {import("rolldown").Plugin}
+ */
+function requiredBuiltinsPlugin(root) {
+  const prefix = `${root}packages/builtin-`;
+  return {
+    name: "required-builtins",
+    resolveId: {
+      filter: { id: /^node:(?:http|tls)$/ },
+      handler: (source, _, { kind }) =>
+        kind === "import-statement" ? `${prefix}${source.replace("node:", "")}.cjs` : null,
+    },
+    load: {
+      filter: { id: /\/packages\/builtin-\w+\.cjs$/ },
+      handler: (id) =>
+        `module.exports = require("node:${id.slice(prefix.length, -".cjs".length)}");`,
     },
   };
 }

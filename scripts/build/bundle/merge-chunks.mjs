@@ -19,14 +19,14 @@ const PROCESS =
 const PROCESS_WEIGHT = 10;
 /** Scripts call this command in loops, so it counts as much as a process. */
 const KV = /\/kv-command\.ts$/;
-/** Every command loads this entry first, so its unused code costs most. */
-const MAIN = /\/cli\/src\/main\.ts$/;
+/** Every command loads these entries first, so their unused code costs most. */
+const MAIN = /\/cli\/src\/(?:program|main)\.ts$/;
 const MAIN_WEIGHT = 100;
 /** A merge never gives an entry a part of this length that it does not use, whatever other entries gain. */
 const UNUSED_LENGTH_MAX = 120_000;
 
 /** The entries of `sagong store`, and the packages that they must not load. */
-const STORE = /\/cli\/src\/(?:main|commands\/store)\.ts$/;
+const STORE = /\/cli\/src\/(?:program|main|commands\/store)\.ts$/;
 const ABOVE_STORE = /\/packages\/(?!(?:base|rpc|raft|kv|cli)\/)\w+\/src\//;
 
 /** Matches a statement that imports names from another chunk. */
