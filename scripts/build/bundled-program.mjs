@@ -6,7 +6,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { isCurrent } from "./last-change.mjs";
 import { root } from "../lib/prepare.mjs";
 
@@ -17,16 +17,20 @@ const BUILD_STAMP = `${root}node_modules/.cache/sagong-build`;
 /**
  * Bundles the program if a source has changed since the last bundle, or if a newer build would run
  * instead of the bundle. Rejects if bundling fails.
+ * @param {{ isQuick?: boolean }} options `isQuick`: accept a bundle that takes half the time to
+ *   make, and whose commands start later.
  */
-export async function bundleProgram() {
+export async function bundleProgram({ isQuick = false } = {}) {
   const program = `${BUNDLE_FOLDER}/program.js`;
-  if (isCurrent(program) && modifiedTimeOf(program) > modifiedTimeOf(BUILD_STAMP)) return;
+  const isSuitable = isQuick || !existsSync(`${BUNDLE_FOLDER}/quick`);
+  if (isSuitable && isCurrent(program) && modifiedTimeOf(program) > modifiedTimeOf(BUILD_STAMP))
+    return;
   const startedMs = performance.now();
   process.stderr.write("Building … ");
   // The bundler keeps hundreds of MB until its process ends, and the caller may run for days.
   const bundler = spawn(
     process.execPath,
-    [`${root}scripts/build/write-program.mjs`, BUNDLE_FOLDER],
+    [`${root}scripts/build/write-program.mjs`, BUNDLE_FOLDER, ...(isQuick ? ["--quick"] : [])],
     {
       stdio: ["ignore", "inherit", "inherit"],
     },

@@ -25,11 +25,12 @@ const WORKER_URL = /new URL\("([./]+)dist\/([\w/-]+\/)?([\w-]+-worker)\.js", imp
 
 /**
  * Writes the modules and returns the paths of all included modules.
- * @param {{ root: string, folder: string, external: readonly string[] }} options
+ * @param {{ root: string, folder: string, external: readonly string[], isQuick?: boolean }} options
  * `external`: packages that are installed as dependencies and not included.
+ * `isQuick`: keeps the small chunks. Bundling takes half the time, but commands start later.
  * @returns {Promise<readonly string[]>}
  */
-export async function bundlePrograms({ root, folder, external }) {
+export async function bundlePrograms({ root, folder, external, isQuick = false }) {
   /** @type {import("rolldown").InputOptions} */
   const common = {
     cwd: root,
@@ -71,6 +72,27 @@ export async function bundlePrograms({ root, folder, external }) {
     chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}.js`,
     assetFileNames: "[name][extname]",
   };
+  const { output } = await bundle.write({
+    ...options,
+    // A process may load a chunk after its package was replaced. The hash keeps it from loading a
+    // chunk of another version.
+    chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}-[hash:8].js`,
+    hashCharacters: "hex",
+    dir: folder,
+    cleanDir: true,
+    ...(isQuick ? { minify: false } : { codeSplitting: await planFiles(bundle, options) }),
+  });
+  await bundle.close();
+  return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+}
+
+/**
+ * Runs the bundler once to learn its chunks, and returns the groups that merge them.
+ * @param {import("rolldown").RolldownBuild} bundle
+ * @param {import("rolldown").OutputOptions} options
+ * @returns {Promise<import("rolldown").CodeSplittingOptions>}
+ */
+async function planFiles(bundle, options) {
   const { output: split } = await bundle.generate({ ...options, minify: false });
   const files = mergeChunks(
     split
@@ -90,21 +112,10 @@ export async function bundlePrograms({ root, folder, external }) {
       return chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => [id, name]));
     }),
   );
-  const { output } = await bundle.write({
-    ...options,
-    // A process may load a chunk after its package was replaced. The hash keeps it from loading a
-    // chunk of another version.
-    chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}-[hash:8].js`,
-    hashCharacters: "hex",
-    dir: folder,
-    cleanDir: true,
-    codeSplitting: {
-      groups: [{ debugName: "files", name: (id) => fileOf.get(id) ?? null }],
-      includeDependenciesRecursively: false,
-    },
-  });
-  await bundle.close();
-  return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+  return {
+    groups: [{ debugName: "files", name: (id) => fileOf.get(id) ?? null }],
+    includeDependenciesRecursively: false,
+  };
 }
 
 /** @param {string} root @returns {import("rolldown").Plugin} */
