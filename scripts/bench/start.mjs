@@ -38,8 +38,6 @@ const { realClock, removeTreeSync } = await import("@sagong/base/real");
 const MEBIBYTE = 1024 * 1024;
 const POLL_MS = 10;
 const LIMIT_MS = 60_000;
-/** Time after which idle processes have saved their compiled code. */
-const CACHE_WAIT_MS = 6_000;
 const POD = {
   metadata: { name: "first", namespace: "default" },
   spec: {
@@ -73,7 +71,7 @@ const clusters = [
 ];
 
 for (const single of [false, true]) {
-  const first = await start(single, CACHE_WAIT_MS);
+  const first = await start(single, 0);
   /** @type {Awaited<ReturnType<typeof start>>[]} */
   const results = [];
   for (let round = 1; round <= flags.rounds; round++) {

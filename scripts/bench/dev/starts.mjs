@@ -21,8 +21,6 @@ const READY = "The app is ready";
 const POLL_MS = 25;
 const REQUEST_LIMIT_MS = 250;
 const LIMIT_MS = 300_000;
-/** Time after which idle processes have saved their compiled code. */
-const CACHE_WAIT_MS = 6_000;
 
 export class StartupBenchmark {
   #project;
@@ -42,9 +40,7 @@ export class StartupBenchmark {
    */
   async measureFirstStart() {
     /** @type {Row[]} */
-    const rows = [
-      ["sagong dev, first start with five builds", await this.#measureForeground(CACHE_WAIT_MS)],
-    ];
+    const rows = [["sagong dev, first start with five builds", await this.#measureForeground()]];
     if (this.#hasPodman) {
       await this.#time([...PODMAN, "up", "-d"]);
       await this.#run([...PODMAN, "down"]);
@@ -79,13 +75,11 @@ export class StartupBenchmark {
       await this.#spawn(command).ended;
   }
 
-  async #measureForeground(stayMs = 0) {
+  async #measureForeground() {
     const { child, ended, said, output, startMs } = this.#spawn([...SAGONG, "dev"]);
     try {
       const failed = ended.then(() => Promise.reject(new Error(`sagong dev ended:\n${output()}`)));
-      const times = await this.#timesOf(Promise.race([said, failed]), startMs);
-      await delay(stayMs);
-      return times;
+      return await this.#timesOf(Promise.race([said, failed]), startMs);
     } finally {
       child.kill("SIGINT");
       await ended;
