@@ -371,16 +371,13 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("the sagong package pins each library that it installs, also the indirect ones", () => {
-    const { packages } = JSON.parse(read("package-lock.json"));
-    const rangesOf = (manifest: Record<string, object>): [string, unknown][] =>
-      Object.entries({ ...manifest["dependencies"], ...manifest["optionalDependencies"] });
-    const pins = new Map(rangesOf(JSON.parse(read("package.json"))));
-    const locked = (name: string) => packages[`node_modules/${name}`];
-    const faults = [...pins, ...[...pins.keys()].map(locked).flatMap(rangesOf)]
-      .filter(([name, range]) => (pins.get(name) ?? range) !== locked(name).version)
-      .map(([name]) => `package.json needs "${name}": "${locked(name).version}"`);
-    expect(faults).toEqual([]);
+  it("the sagong package installs only libraries that its code imports", () => {
+    const { dependencies = {} } = readManifest("package.json");
+    const unused = Object.keys(dependencies).filter(
+      (name) => !sources.some((path) => read(path).includes(`"${name}"`)),
+    );
+    // Scans depend on the internals of this base of classic-level (docs/decisions/0032).
+    expect(unused).toEqual(["abstract-level"]);
   });
 
   it("each package's README names all of its folders, and names only files that exist", () => {

@@ -22,7 +22,9 @@ if (!isInstallInClone()) {
   const external = Object.keys({ ...dependencies, ...peerDependencies });
   const page = await buildPage();
   const programs = await bundlePrograms({ root, folder, external });
-  const entries = Object.values(exports).map(({ types }) => types.replace("./dist/types/", ""));
+  const entries = Object.values(exports).flatMap(
+    ({ types }) => types?.replace("./dist/types/", "") ?? [],
+  );
   copyDeclarations({ root, folder: `${folder}/types`, entries });
   const libraries = findLibraries(root, [...programs, ...page]);
   writeFileSync(`${folder}/LICENCES.txt`, formatLicences(libraries));

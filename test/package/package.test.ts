@@ -4,6 +4,7 @@
  * from a git URL.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
@@ -22,9 +23,9 @@ import { retryUntil } from "../support/until.js";
 
 const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
-/** Shipped files: the program, its chunks, the console, data, install scripts, types, licences. */
+/** Shipped files: the program, its chunks, the console, data, install scripts, types, protos, licences. */
 const SHIPPED =
-  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
+  /^(?:package\.json|README\.md|LICENSE|proto\/.+\.proto|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
 /** Catches files and libraries that get into the package by accident. It has 3.3 MB. */
 const PACKED_BYTES_MAX = 3_400_000;
 /** Packing compiles and bundles, while other tests run. */
@@ -97,7 +98,10 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
     const user = new FreshInstall();
     try {
       await user.install(join(folder, packed.filename));
-      checkDependencies(user.project, join(root, "dist/sbom.cdx.json"));
+      checkDependencies(user.project, join(root, "dist/sbom.cdx.json"), "direct");
+      const require = createRequire(join(user.project, "package.json"));
+      const services = readFileSync(require.resolve("sagong/proto/etcdserverpb/rpc.proto"), "utf8");
+      expect(services).toContain("service KV");
       await runDeployment(user);
       await compile(user);
     } finally {

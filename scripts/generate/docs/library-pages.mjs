@@ -46,10 +46,12 @@ function entryFiles() {
   /** @type {{ exports: Record<string, { types: string }> }} */
   const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   return new Map(
-    Object.entries(manifest.exports).map(([entry, { types }]) => [
-      entry.replace(".", "sagong"),
-      types.replace(/^\.\/dist\/types\/(\w+)\//, `${root}packages/$1/dist/`),
-    ]),
+    Object.entries(manifest.exports)
+      .filter(([entry]) => entry !== "./proto/*")
+      .map(([entry, { types }]) => [
+        entry.replace(".", "sagong"),
+        types.replace(/^\.\/dist\/types\/(\w+)\//, `${root}packages/$1/dist/`),
+      ]),
   );
 }
 

@@ -38,10 +38,12 @@ function entriesOf(root: string): ReadonlyMap<string, string> {
     readFileSync(`${root}/package.json`, "utf8"),
   );
   return new Map(
-    Object.entries(manifest.exports).map(([entry, { types }]) => [
-      entry.replace(".", "sagong"),
-      types.replace(/^\.\/dist\/types\/(\w+)\/(.*)\.d\.ts$/, `${root}/packages/$1/src/$2.ts`),
-    ]),
+    Object.entries(manifest.exports)
+      .filter(([entry]) => entry !== "./proto/*")
+      .map(([entry, { types }]) => [
+        entry.replace(".", "sagong"),
+        types.replace(/^\.\/dist\/types\/(\w+)\/(.*)\.d\.ts$/, `${root}/packages/$1/src/$2.ts`),
+      ]),
   );
 }
 

@@ -43,7 +43,7 @@ export const ARTIFACT_CHECKS: Readonly<Record<string, (artifacts: Artifacts) => 
     const prefix = join(scratch, "prefix");
     await runOrThrow(["sh", join(release, "install.sh"), "--prefix", prefix]);
     const sbom = join(release, `${NAME}-linux-${process.arch}.cdx.json`);
-    checkDependencies(join(prefix, "lib/sagong/current"), sbom);
+    checkDependencies(join(prefix, "lib/sagong/current"), sbom, "all");
     const command = [join(prefix, "bin/sagong")] as const;
     await checkProgram({ command, cwd: scratch, env: { HOME: scratch }, isGroup: false }, commit);
   },
@@ -58,8 +58,11 @@ export function sumFiles(folder: string): Record<string, string> {
   return Object.fromEntries(listFiles(folder).map((path) => [path, sumOf(path)]));
 }
 
-/** Throws unless each library in the folder's `node_modules` has its locked version, and is in the SBOM. */
-export function checkDependencies(folder: string, sbom: string): void {
+/**
+ * Throws unless each library in the folder's `node_modules` has its locked version, and is in the
+ * SBOM. In a user's project, npm chooses the indirect libraries, so only the direct ones count.
+ */
+export function checkDependencies(folder: string, sbom: string, which: "all" | "direct"): void {
   const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), "utf8"));
   const { packages } = readJson(repositoryRoot(), "package-lock.json");
   const components: readonly { name: string; version: string }[] = readJson(sbom).components;
@@ -69,6 +72,7 @@ export function checkDependencies(folder: string, sbom: string): void {
   assert.ok(manifests.length > 0, `${folder} has no dependencies`);
   for (const path of manifests) {
     const { name, version } = readJson(folder, path);
+    if (which === "direct" && !(name in packages[""].dependencies)) continue;
     assert.equal(`${path} ${version}`, `${path} ${packages[dirname(path)]?.version}`);
     const isListed = components.some((one) => one.name === name && one.version === version);
     assert.ok(isListed, `${sbom} lacks ${name} ${version}`);
@@ -96,7 +100,7 @@ async function checkNpmInstall(
       sumFiles(join(user.project, "node_modules/sagong")),
       sumFiles(join(cwd, "package")),
     );
-    checkDependencies(user.project, join(release, `${NAME}.cdx.json`));
+    checkDependencies(user.project, join(release, `${NAME}.cdx.json`), "direct");
     // npx would end before the cluster does.
     const command = [join(user.project, "node_modules/.bin/sagong")] as const;
     await checkProgram({ ...user.sagong, command, isGroup: false }, commit);

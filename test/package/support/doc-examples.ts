@@ -143,10 +143,12 @@ function workspaceManifest(): object {
   const manifest: { exports: Record<string, { types: string; default: string }> } = JSON.parse(
     readFileSync(join(root, "package.json"), "utf8"),
   );
-  const entries = Object.entries(manifest.exports).map(([entry, { types, ...code }]) => [
-    entry,
-    { types: types.replace(/^\.\/dist\/types\/(\w+)\//, "./packages/$1/dist/"), ...code },
-  ]);
+  const entries = Object.entries(manifest.exports)
+    .filter(([entry]) => entry !== "./proto/*")
+    .map(([entry, { types, ...code }]) => [
+      entry,
+      { types: types.replace(/^\.\/dist\/types\/(\w+)\//, "./packages/$1/dist/"), ...code },
+    ]);
   return { name: "sagong", type: "module", exports: Object.fromEntries(entries) };
 }
 
