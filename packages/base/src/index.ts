@@ -100,4 +100,5 @@ export { KeyMutex } from "./key-mutex.js";
 export { Mutex } from "./mutex.js";
 export { type CallObserver, measureCalls, type MethodLabels } from "./measure-calls.js";
 export { HealthMetrics } from "./health-metrics.js";
+export { heapFlags } from "./heap-policy.js";
 export { humanBytes } from "./human-bytes.js";

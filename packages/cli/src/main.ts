@@ -4,14 +4,11 @@
  */
 import { writeSync } from "node:fs";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
-import { setFlagsFromString } from "node:v8";
 import { errorText, hasCode, splitComponents } from "@sagong/base";
 import {
   backgroundClock,
   CONNECT_OPTIONS,
-  controlCacheGcPace,
   exitWithNpm,
-  limitHeapGrowth,
   type ParentChannel,
 } from "@sagong/base/real";
 import {
@@ -35,20 +32,14 @@ import { sagongHelp } from "./commands/help.js";
 import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
 import { versionText } from "./commands/version.js";
 import type { Runnable } from "./daemon/run-together.js";
-import { limitStoreHeap } from "./daemon/store-heap.js";
 import { styleHelp } from "./display/style-help.js";
 import { nodeCommand } from "./node-command.js";
 
-// See docs, decisions/0020. Set before any command is loaded, because functions that V8 has already
-// compiled keep their behaviour.
-setFlagsFromString("--no-allocation-site-pretenuring");
 // Stores, API servers and webhooks may also be distant, and slow to connect to.
 setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttemptTimeout);
 
 /** Time that a stopped daemon has to end by itself. */
 const LINGER_MS = 3_000;
-/** Daemons with large caches but little work per change. `start` runs the simulated nodes. */
-const LIGHT_DAEMONS = new Set(["dns", "ingress", "proxy", "start"]);
 
 const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
@@ -83,24 +74,6 @@ const io: Io = {
 };
 if (io.isErrTerminal) {
   process.on("uncaughtException", crash).on("exit", () => io.statusLine?.erase());
-}
-if (isSupervised || DAEMONS.has(name)) {
-  // Call this before the command is loaded, because loading modules creates most of the startup
-  // garbage.
-  const isLight = LIGHT_DAEMONS.has(name) && !args.includes("--single");
-  if (name === "store" || isLight) limitStoreHeap(backgroundClock());
-  else limitHeapGrowth(backgroundClock());
-  if (isLight || name === "controller-manager" || name === "scheduler")
-    controlCacheGcPace(backgroundClock());
-}
-// Tables of a large cluster create much garbage, and V8 would let the heap grow to four times its need.
-if (name === "console") setFlagsFromString("--heap-growing-percent=40");
-if (name === "plan" || name === "what-if") {
-  // These commands keep nearly all that they read, and end before most optimized code pays off.
-  setFlagsFromString("--semi-space-growth-factor=16");
-  setFlagsFromString("--heap-growing-percent=300");
-  // Later versions lack this flag.
-  if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
 }
 const load = COMMANDS.get(name);
 const obstacle = unsupportedPlatformError(name, process.platform, args);

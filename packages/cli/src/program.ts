@@ -1,7 +1,16 @@
 /** The entry point of the program `sagong`. It prepares Node.js before it loads main.ts. */
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { heapFlags } from "@sagong/base";
+import { moveCommandToFront } from "./commands/command-first.js";
 import { useCompileCache } from "./compile-cache.js";
 
+const words = moveCommandToFront(process.argv.slice(2));
+const { atStart } = heapFlags(words, process.versions.node, process.execArgv.join(" "));
+if (atStart.length > 0) {
+  const { setFlagsFromString } = await import("node:v8");
+  for (const flag of atStart) setFlagsFromString(flag);
+}
+// The flags come first, because V8 refuses code that was compiled with other flags.
 useCompileCache(dirname(fileURLToPath(import.meta.url)));
 await import("./main.js");

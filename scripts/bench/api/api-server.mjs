@@ -28,6 +28,8 @@ const TXN_OPERATIONS = 2_048;
  * @returns {Promise<readonly string[]>}
  */
 export async function objectCacheNodeFlags(checkout) {
+  const { heapFlags } = await import(`${checkout}/packages/base/dist/index.js`);
+  if (heapFlags) return heapFlags(["apiserver"], process.versions.node).commandLine;
   // Older checkouts have these files in the package "cluster".
   const owner = existsSync(`${checkout}/packages/cluster/src`) ? "cluster" : "orchestrator";
   const folder = `${checkout}/packages/${owner}/dist/layout`;

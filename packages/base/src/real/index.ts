@@ -1,12 +1,10 @@
 export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
-export { controlCacheGcPace, controlGcPace, controlServerGcPace } from "./collector-pace.js";
 export { backgroundClock, realClock } from "./real-clock.js";
 export { randomSeed } from "./random-seed.js";
 export { isLogDraining, streamLogger } from "./stream-logger.js";
 export { RotatingLogFile, type LogFileRotation } from "./rotating-log-file.js";
 export { heapLimitBytes } from "./heap-limit.js";
-export { limitHeapGrowth } from "./limit-heap-growth.js";
 export { logStalls } from "./log-stalls.js";
 export { installCommand } from "./install-command.js";
 export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.js";

@@ -1,6 +1,5 @@
 /** `sagong apiserver`: the Kubernetes API on a Sagong or etcd store. */
 import { startApiServer } from "@sagong/apiserver";
-import { backgroundClock, controlServerGcPace } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { readServerFlags } from "../apiserver/server-flags.js";
 import { runDaemon } from "../daemon/run-daemon.js";
@@ -9,9 +8,7 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
   const commandLine = readServerFlags(args, { name: "sagong apiserver", io });
   if (typeof commandLine === "number") return commandLine;
   const { logLevel, toOptions } = commandLine;
-  // All response data passes through array buffers, as in a store.
-  const stopPacing = controlServerGcPace(backgroundClock());
-  const code = await runDaemon(
+  return await runDaemon(
     {
       name: "apiserver",
       logLevel,
@@ -19,6 +16,4 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
     },
     io,
   );
-  stopPacing();
-  return code;
 }

@@ -4,13 +4,7 @@
  * start or stops by itself, 2 for invalid settings.
  */
 import { errorText } from "@sagong/base";
-import {
-  backgroundClock,
-  controlGcPace,
-  logStalls,
-  randomSeed,
-  realClock,
-} from "@sagong/base/real";
+import { logStalls, randomSeed, realClock } from "@sagong/base/real";
 import {
   EXIT_FAILURE,
   EXIT_OK,
@@ -79,7 +73,6 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
   for (const warning of warnings) logger.warn(warning);
   // etcd notifies systemd when it is ready, over a type of socket that Node.js does not support.
   if (io.env["NOTIFY_SOCKET"]) logger.warn(SYSTEMD_WAITS);
-  const stopPacing = controlGcPace(backgroundClock());
   const stopStallLog = logStalls(logger);
   let fatal: unknown;
   try {
@@ -109,7 +102,6 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
     printError(io, `sagong store: ${errorText(error)}`);
     return EXIT_FAILURE;
   } finally {
-    stopPacing();
     stopStallLog();
     await log.close();
   }

@@ -46,11 +46,10 @@ export function findOwnProgram(): ProgramLocation & { readonly entry: string } {
     .flatMap((folder) => [folder, join(folder, "cli/dist"), join(folder, "dist")])
     .find((folder) => ["main.js", "program.js"].every((name) => existsSync(join(folder, name))));
   if (codeDir === undefined) throw new Error("Cannot find the folder of the running program");
-  const entry = existsSync(join(codeDir, "chunks")) ? "program.js" : "main.js";
   const packageDir = ancestors(codeDir, dirname).find((one) =>
     existsSync(join(one, "package.json")),
   );
-  return { packageDir: packageDir ?? codeDir, codeDir, entry };
+  return { packageDir: packageDir ?? codeDir, codeDir, entry: "program.js" };
 }
 
 /** Throws if a dependency is not installed. */

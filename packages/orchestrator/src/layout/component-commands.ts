@@ -13,7 +13,7 @@ export interface ComponentProcess {
   readonly name: string;
   /** Arguments of the `sagong` command. */
   readonly args: readonly string[];
-  /** Flags for Node.js itself. */
+  /** Flags for Node.js itself. The supervisor adds those of the heap. */
   readonly nodeFlags?: readonly string[];
   readonly logFile: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -29,30 +29,6 @@ export interface ComponentProcess {
  * timeout.
  */
 export const POD_SHUTDOWN_MS = 8_000;
-
-/**
- * Node.js flags for components that hold thousands of objects. V8 collects young objects whenever
- * 16 MB are full, and copies those that are still in use: requests in progress, and objects that
- * the next version replaces. With a larger young generation most of them are no longer in use by
- * then. With 64 MB, placing a pod took a sixth less CPU, but the process needed 60 MB more than
- * with 32 MB.
- *
- * V8 uses the additional memory only as needed. It starts with 4 MB instead of 1 MB: an idle API
- * server needs 1 MB more, but pauses less often for collections during its first requests.
- */
-export const OBJECT_HOLDER_FLAGS: readonly string[] = [
-  "--min-semi-space-size=4",
-  "--max-semi-space-size=32",
-];
-
-/**
- * Node.js flags for the API server. Any load fills its young generation, which then takes twice
- * the maximum size. A maximum of 64 MB would cost 90 MB more.
- */
-export const API_SERVER_FLAGS: readonly string[] = [
-  "--min-semi-space-size=4",
-  "--max-semi-space-size=16",
-];
 
 /**
  * Returns the cluster's processes. Components share a process only if they may restart together. An
@@ -87,14 +63,10 @@ export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[]
     args,
     logFile: join(layout.logDir, `${name}.log`),
   });
-  const holder = (name: string, args: readonly string[]): ComponentProcess => ({
-    ...part(name, args),
-    nodeFlags: name === "apiserver" ? API_SERVER_FLAGS : OBJECT_HOLDER_FLAGS,
-  });
   const machineArgs = layout.machine === undefined ? [] : [`--node-name=${layout.machine}`];
   return [
     ...layout.members.map((member) => part(member.name, ["store", ...storeArgs(layout, member)])),
-    holder("apiserver", [
+    part("apiserver", [
       "apiserver",
       `--etcd-servers=${layout.members.map(({ secureClientUrl }) => secureClientUrl).join(",")}`,
       ...certificateArgs(layout, STORE_CERTIFICATES.apiServer, [
@@ -126,7 +98,7 @@ export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[]
         ["scheduler", layout.schedulerPort],
       ] as const
     ).map(([name, port]) =>
-      holder(name, [
+      part(name, [
         name,
         `--kubeconfig=${componentKubeconfig(layout, name)}`,
         `--identity=${name}-${layout.machine ?? 1}`,

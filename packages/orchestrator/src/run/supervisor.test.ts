@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { VirtualClock } from "@sagong/base";
+import { heapFlags, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Supervisor } from "./supervisor.js";
 
@@ -12,7 +12,7 @@ const PROGRAM = `
   const [name, , ...beside] = process.argv.slice(1);
   if (name === "stubborn") process.on("SIGTERM", () => console.error("no"));
   console.error("I am " + name);
-  if (name === "flagged") console.error(process.execArgv[0]);
+  if (name === "scheduler") console.error(process.execArgv.join(" ").split(" -e")[0]);
   if (name === "allocating") console.error(process.env.MALLOC_ARENA_MAX);
   if (name === "titled") console.error(process.title);
   if (name === "both") {
@@ -66,10 +66,11 @@ describe("Supervisor", () => {
     expect(readFileSync(`${folder}/log/a.log`, "utf8")).toBe("I am a\n");
   });
 
-  it("runs a component with the Node.js flags that it requests", async () => {
-    const [name, flag] = ["flagged", "--max-semi-space-size=64"];
+  it("runs a component with the Node.js flags of its heap policy, and its own", async () => {
+    const [name, flag] = ["scheduler", "--use-openssl-ca"];
+    const flags = [...heapFlags([name], process.versions.node).commandLine, flag].join(" ");
     supervisor.start({ name, args: [name], nodeFlags: [flag], logFile: `${folder}/log/a.log` });
-    await vi.waitFor(() => expect(supervisor.lastOutput(name)).toBe(`I am ${name}\n${flag}\n`));
+    await vi.waitFor(() => expect(supervisor.lastOutput(name)).toBe(`I am ${name}\n${flags}\n`));
     await supervisor.stop([[name]]);
   });
 

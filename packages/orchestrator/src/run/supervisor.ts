@@ -7,7 +7,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { type Clock, errorText, joinComponents } from "@sagong/base";
+import { type Clock, errorText, heapFlags, joinComponents } from "@sagong/base";
 import type { ComponentProcess } from "../layout/component-commands.js";
 import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
 import { LogFile } from "./log-file.js";
@@ -185,7 +185,8 @@ export class Supervisor {
     const [node, ...words] = own;
     const beside = part.beside ?? [];
     const components = joinComponents([part, ...beside].map(argsOf));
-    const command = [node, ...(part.nodeFlags ?? []), ...words, ...components];
+    const heap = heapFlags(part.args, process.versions.node, process.env["NODE_OPTIONS"]);
+    const command = [node, ...heap.commandLine, ...(part.nodeFlags ?? []), ...words, ...components];
     const [program = node, ...args] = [...(entrance?.(part.name) ?? []), ...command];
     const child = spawn(program, args, {
       // Each additional component in the process has its own output pipe.

@@ -1,0 +1,84 @@
+/**
+ * The flags of V8 for each role of a process (docs/decisions/0010). They are set once, at the start.
+ * They only trade memory for speed: every command also works without them.
+ */
+
+/** The newest Node.js whose flags were checked. A later one may lack a flag, or give it another meaning. */
+const NODE_MAJOR_MAX = 26;
+
+interface HeapPolicy {
+  /** Growth of the old generation between two collections. V8 would choose up to 300. */
+  readonly growthPercent: number;
+  /** Half of the young generation, at first and at most. */
+  readonly semiSpaceMib?: readonly [min: number, max: number];
+  /** Factor by which the young generation grows. V8's default is 2. */
+  readonly youngFactor?: number;
+}
+
+/** A member has few objects, but each request passes through array buffers. */
+const STORE: HeapPolicy = { growthPercent: 100, semiSpaceMib: [1, 8] };
+/** Each collection delays requests. */
+const API_SERVER: HeapPolicy = { growthPercent: 100, semiSpaceMib: [4, 16] };
+/** Control loops hold large caches, and replace many of their objects soon. */
+const CONTROL_LOOPS: HeapPolicy = { growthPercent: 50, semiSpaceMib: [4, 32] };
+/** These processes hold caches, and do little work per change. */
+const LIGHT: HeapPolicy = { growthPercent: 50, semiSpaceMib: [1, 8] };
+/** A plan keeps nearly all that it reads, and ends soon. */
+const PLAN: HeapPolicy = { growthPercent: 300, youngFactor: 16 };
+
+const POLICIES: ReadonlyMap<string, HeapPolicy> = new Map([
+  ["store", STORE],
+  ["apiserver", API_SERVER],
+  ["envtest", API_SERVER],
+  ["controller-manager", CONTROL_LOOPS],
+  ["scheduler", CONTROL_LOOPS],
+  ["start", LIGHT],
+  ["init", LIGHT],
+  ["join", LIGHT],
+  ["dev", LIGHT],
+  ["node", LIGHT],
+  ["container-node", LIGHT],
+  ["dns", LIGHT],
+  ["ingress", LIGHT],
+  ["proxy", LIGHT],
+  ["registry", LIGHT],
+  ["console", LIGHT],
+  ["plan", PLAN],
+  ["what-if", PLAN],
+]);
+
+export interface HeapFlags {
+  /** V8 reads these flags only before it creates the heap, so the supervisor passes them. */
+  readonly commandLine: readonly string[];
+  /** The program sets these flags before it loads the command. */
+  readonly atStart: readonly string[];
+}
+
+/**
+ * `words` are the command and its arguments. `userFlags` is the text of the flags that Node.js
+ * already gets; they take precedence.
+ */
+export function heapFlags(
+  [command = "", ...args]: readonly string[],
+  nodeVersion: string,
+  userFlags: string = "",
+): HeapFlags {
+  const major = Number.parseInt(nodeVersion, 10);
+  const own = POLICIES.get(command);
+  if (!own || major > NODE_MAJOR_MAX) return { commandLine: [], atStart: [] };
+  const { growthPercent, semiSpaceMib, youngFactor } = args.includes("--single") ? API_SERVER : own;
+  const atStart = ["--no-allocation-site-pretenuring", `--heap-growing-percent=${growthPercent}`];
+  if (major >= 24) atStart.push("--external-memory-accounted-in-global-limit");
+  if (youngFactor !== undefined) atStart.push(`--semi-space-growth-factor=${youngFactor}`);
+  const commandLine = semiSpaceMib
+    ? [`--min-semi-space-size=${semiSpaceMib[0]}`, `--max-semi-space-size=${semiSpaceMib[1]}`]
+    : [];
+  const taken = new Set(userFlags.split(/\s/).map(flagName));
+  const isFree = (flag: string): boolean => !taken.has(flagName(flag));
+  return { commandLine: commandLine.filter(isFree), atStart: atStart.filter(isFree) };
+}
+
+function flagName(flag: string): string {
+  const [name = ""] = flag.split("=");
+  return name.replaceAll("_", "-").replace("--no-", "--");
+}
