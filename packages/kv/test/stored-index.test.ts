@@ -29,6 +29,7 @@ import { SPACE_BLOCK } from "../src/mvcc/backend.js";
 import { STORE_LIMITS, type StoreLimits } from "../src/mvcc/store-limits.js";
 import { createMergeLoop } from "../src/state/index-loops.js";
 import { type OpenState, openState } from "../src/state/open-state.js";
+import { StepDriver } from "../src/state/step-driver.js";
 import { TINY_LIMITS } from "../src/testing/tiny-limits.js";
 import { Watcher, type WatchSink } from "../src/watch/watcher.js";
 import { clusterConfigs, temporaryDir } from "./member-cluster.js";
@@ -306,11 +307,13 @@ describe("damage that a running member finds", () => {
     store.distrustIndex();
 
     // The background work goes on until the member is closed.
-    vi.spyOn(store.index.runSet, "mergeStep").mockReturnValue(true);
-    const defer = (step: () => void): void => step();
-    const merges = createMergeLoop({ ...state, clock, logger, defer, onError: () => {} });
+    const mergeStep = vi.spyOn(store.index.runSet, "mergeStep").mockReturnValue(true);
+    const driver = new StepDriver({ store, clock, defer: setImmediate });
+    const merges = createMergeLoop({ ...state, clock, logger, driver, onError: () => {} });
     merges.wake();
+    await new Promise(setImmediate);
     merges.close();
+    expect(mergeStep).toHaveBeenCalled();
 
     await expectRebuild();
   });

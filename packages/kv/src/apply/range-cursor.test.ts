@@ -275,5 +275,8 @@ describe("RangeCursor", () => {
 function installSnapshot(fixture: StateFixture, source: StateFixture): void {
   const loader = new StoreLoader(source.backend, new Lessor(), source.store.limits);
   loader.load(source.pairsWithMark());
-  fixture.store.replaceWith(loader.mark, assertDefined(loader.openIndex(), "it has an index"));
+  const data = assertDefined(loader.openIndex(), "it has an index");
+  fixture.store.phase.beginReplacement();
+  fixture.store.restoreState(loader.mark, { data, isVerified: true });
+  fixture.store.phase.endReplacement();
 }

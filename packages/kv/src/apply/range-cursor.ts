@@ -104,7 +104,7 @@ export class RangeCursor {
   #matching = 0;
   #taken = 0;
   #unpin: (() => void) | undefined;
-  readonly #loads: number;
+  readonly #generation: number;
   #stepKeys = 0;
   #stepBytes = 0;
 
@@ -128,7 +128,7 @@ export class RangeCursor {
     const isDescending = request.sortOrder === SortOrder.DESCEND;
     if (needsSort(request)) this.#sorter = new KeySorter({ isDescending, limit: this.#limit });
     this.#fetch = this.#sorter || this.#isFiltered ? fetchCount(request) : this.#limit;
-    this.#loads = store.loads;
+    this.#generation = store.phase.generation;
     const isPresent = upTo.sub === Infinity && store.isCurrentRevision(upTo.main);
     this.#knownCount =
       isPresent && request.rangeEnd.length > 0 && !isSingleKey(this.#range)
@@ -242,8 +242,8 @@ export class RangeCursor {
    * revision.
    */
   #checkAfterSnapshot(): void {
-    const { loads, compactRevision } = this.#store;
-    if (loads !== this.#loads && this.#oldestRevision < compactRevision) {
+    const { phase, compactRevision } = this.#store;
+    if (phase.generation !== this.#generation && this.#oldestRevision < compactRevision) {
       throw new StoreError("compacted");
     }
   }

@@ -36,7 +36,7 @@ export async function forceNewCluster(
         `that of a member which survived; a new cluster needs no --force-new-cluster`,
     );
   }
-  const { machine, log, membership, medium } = await openState({
+  const { machine, log, membership, medium, store } = await openState({
     disk,
     identity,
     clock,
@@ -49,8 +49,7 @@ export async function forceNewCluster(
     const { entries } = await matchLogWithState({ storage: log, stateMachine: machine });
     machine.apply(entries);
     while (machine.isPaused) machine.resume();
-    membership.forceSingleMember(identity.memberId);
-    medium.commit();
+    store.phase.commitStep(() => membership.forceSingleMember(identity.memberId));
     const index = await machine.flush();
     await log.reset({ index, term: machine.appliedTerm, confState: membership.confState });
     // Until the membership changes, the flags define the peer URLs.

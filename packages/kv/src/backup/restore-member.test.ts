@@ -13,6 +13,7 @@ import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import { saveSnapshot } from "../disk/save-snapshot.js";
 import { AuthUserAddRequest } from "../gen/rpc.js";
 import { openState } from "../state/open-state.js";
+import { StepDriver } from "../state/step-driver.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import { restoreMember, type RestoreResult } from "./restore-member.js";
 import { SnapshotStreams } from "./send-snapshot.js";
@@ -106,8 +107,12 @@ async function save(): Promise<void> {
     lessor: fixture.lessor,
     auth: fixture.auth,
     membership: new Membership(identity, fixture.backend),
-    machine: { appliedIndex: 9, appliedTerm: 2, replacement: undefined },
-    defer: (callback) => void setImmediate(callback),
+    machine: { appliedIndex: 9, appliedTerm: 2 },
+    driver: new StepDriver({
+      store: fixture.store,
+      clock: new VirtualClock(),
+      defer: setImmediate,
+    }),
     clock: new VirtualClock(),
     header: (revision) => ({ clusterId: 1n, memberId: 7n, revision, raftTerm: 2 }),
   });

@@ -3,6 +3,7 @@ import { concatBytes, decodeUtf8, VirtualClock } from "@sagong/base";
 import { beforeEach, describe, expect, it } from "vitest";
 import { Membership } from "../cluster/membership.js";
 import { KeyValue } from "../gen/kv.js";
+import { StepDriver } from "../state/step-driver.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import { BoltDatabase } from "./bolt/read-database.js";
 import { readRevision } from "../mvcc/etcd-key-bucket.js";
@@ -22,8 +23,8 @@ beforeEach(() => {
     lessor: fixture.lessor,
     auth: fixture.auth,
     membership: new Membership(identity, fixture.backend),
-    machine: { appliedIndex: 9, appliedTerm: 2, replacement: undefined },
-    defer: (callback) => void setImmediate(callback),
+    machine: { appliedIndex: 9, appliedTerm: 2 },
+    driver: new StepDriver({ store: fixture.store, clock, defer: setImmediate }),
     clock,
     header: (revision) => ({ clusterId: 1n, memberId: 7n, revision, raftTerm: 2 }),
   });

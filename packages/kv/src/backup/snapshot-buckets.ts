@@ -19,7 +19,9 @@ import type { Lessor } from "../lease/lessor.js";
 import { revisionBytes, encodeBucketEntry } from "../mvcc/etcd-key-bucket.js";
 import { visitRetainedVersions } from "../mvcc/kept-versions.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { END_OF_TURN, type Steps } from "../mvcc/steps.js";
 import type { KvStateMachine } from "../state/kv-state-machine.js";
+import type { StepDriver } from "../state/step-driver.js";
 import type { BucketSource, Pair } from "./bolt/write-database.js";
 import { AUTH, BUCKET, META, numberBytes } from "./schema.js";
 
@@ -28,9 +30,8 @@ export interface SnapshotState {
   readonly lessor: Lessor;
   readonly auth: AuthStore;
   readonly membership: Membership;
-  readonly machine: Pick<KvStateMachine, "appliedIndex" | "appliedTerm" | "replacement">;
-  /** Runs a callback in the next turn of the event loop. */
-  readonly defer: (callback: () => void) => void;
+  readonly machine: Pick<KvStateMachine, "appliedIndex" | "appliedTerm">;
+  readonly driver: StepDriver;
 }
 
 interface OpenSnapshot {
@@ -42,13 +43,14 @@ interface OpenSnapshot {
 
 export function openSnapshot(state: SnapshotState): OpenSnapshot {
   const { store, lessor, auth, membership } = state;
-  const { revision, compactRevision, loads } = store;
+  const { revision, compactRevision } = store;
+  const { generation } = store.phase;
   let isClosed = false;
   const unpin = store.pin(compactRevision);
   const check = (): void => {
     if (isClosed) throw new StoreError("timeout");
     // A snapshot has replaced the content of the store, which may now have other revisions.
-    if (store.loads !== loads) throw new StoreError("leaderChanged");
+    if (store.phase.generation !== generation) throw new StoreError("leaderChanged");
   };
   const versions = (): AsyncIterable<readonly Pair[]> =>
     versionPairs(state, { revision, compactRevision }, check);
@@ -96,23 +98,22 @@ export function openSnapshot(state: SnapshotState): OpenSnapshot {
 }
 
 async function* versionPairs(
-  { store, machine, defer }: SnapshotState,
+  { store, driver }: SnapshotState,
   range: { readonly revision: number; readonly compactRevision: number },
   check: () => void,
 ): AsyncGenerator<readonly Pair[]> {
-  let pairs: Pair[] = [];
+  const pairs: Pair[] = [];
   const steps = visitRetainedVersions(store, range, (version) => {
     pairs.push(encodeBucketEntry(version));
   });
-  for (;;) {
-    await machine.replacement;
+  // One step per run, because the client sets the pace.
+  function* readStep(): Steps<boolean> {
+    yield END_OF_TURN;
     check();
-    const { done } = steps.next();
-    yield pairs;
-    if (done) return;
-    pairs = [];
-    await new Promise<void>((resolve) => defer(resolve));
+    return steps.next().done === true;
   }
+  while (!(await driver.run(readStep()))) yield pairs.splice(0);
+  yield pairs;
 }
 
 function metaPairs({ store, machine }: SnapshotState, members: readonly Member[]): readonly Pair[] {

@@ -23,6 +23,7 @@ import {
 import { DamageReport, type ServedChecksums } from "../gen/store.js";
 import type { Gate } from "../rpc/gate-calls.js";
 import type { OpenState } from "../state/open-state.js";
+import type { StepDriver } from "../state/step-driver.js";
 import { compareMembers } from "./compare-members.js";
 import { HashChecks } from "./hash-checks.js";
 import { createPeerStateService } from "./peer-state-service.js";
@@ -43,8 +44,7 @@ interface IntegrityDependencies {
   readonly log: RequestProposer;
   readonly clock: Clock;
   readonly random: Random;
-  /** Runs a callback in the next turn of the event loop. */
-  readonly defer: (callback: () => void) => void;
+  readonly driver: StepDriver;
   readonly logger: Logger;
   readonly onFatal: (error: unknown) => void;
 }
@@ -79,12 +79,8 @@ export function openIntegrity(around: IntegrityDependencies): Integrity {
   const repair = new Repair({ ...around, ...state, report, saveState, declarations });
   const policy = config.corruptCheck ?? NO_CHECKS;
   const upToDate = (): Promise<void> => reads.wait();
-  const servedAt = (comparisonId: number): Promise<ServedChecksums> =>
-    computeServedChecksums(comparisonId, {
-      ...state,
-      records: applier.served,
-      defer: around.defer,
-    });
+  const servedAt = async (comparisonId: number): Promise<ServedChecksums> =>
+    await around.driver.run(computeServedChecksums(comparisonId, applier.served, store));
   const members = { ...around, ...state, upToDate, servedAt, report };
   const checks = new HashChecks({
     ...around,

@@ -9,7 +9,6 @@ import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { KeyIndex } from "../mvcc/keys/key-index.js";
 import { fitsDeletion, type HeapUse } from "../upkeep/heap-use.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { LargeRangeDependencies } from "./large-range.js";
 
 /** Returns the deletions of ranges in all branches of a transaction. */
 export function rangeDeletionsIn({ success, failure }: TxnRequest): DeleteRangeRequest[] {
@@ -46,14 +45,10 @@ export function checkDeletionsFit(
 /** Throws if a put names a lease with more keys than one deletion may have. Its expiry cannot be refused. */
 export function checkLeasesFit(
   write: PutRequest | TxnRequest,
-  parts: { readonly store: MvccStore; readonly heap: HeapUse } & Pick<
-    LargeRangeDependencies,
-    "replacement"
-  >,
+  { store, heap }: { readonly store: MvccStore; readonly heap: HeapUse },
 ): void {
-  const { store, heap, replacement } = parts;
   // During a replacement, the index cannot be read. The limit leaves room for the puts of that moment.
-  if (fitsDeletion(store.leases.totals, heap) || replacement()) return;
+  if (fitsDeletion(store.leases.totals, heap) || !store.phase.canRead) return;
   for (const id of new Set(leasesIn(write))) {
     if (fitsDeletion(store.leases.totalsOf(id), heap)) continue;
     throw new RpcError(

@@ -7,7 +7,7 @@
  * Large results are read over several event loop turns. For a write, this happens after it is
  * applied (large-range.ts).
  */
-import { assert, type Deferred } from "@sagong/base";
+import { assert, type Clock, type Deferred } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc";
 import { AnswerCursor } from "../apply/answer-cursor.js";
 import type { Applier } from "../apply/applier.js";
@@ -44,8 +44,10 @@ import {
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
 import type { KeyRange } from "../mvcc/key-range.js";
+import type { Steps } from "../mvcc/steps.js";
 import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
+import type { StepDriver } from "../state/step-driver.js";
 import type { HeapUse } from "../upkeep/heap-use.js";
 import {
   checkDeletionsFit,
@@ -55,12 +57,13 @@ import {
 } from "./check-deletion.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
+import { ANSWER_BYTES_MAX, finishRange } from "./large-range.js";
 import { streamRange, validateRangeStream } from "./range-stream.js";
-import { readInSlices, whenFetched, whenReadable } from "./read-in-slices.js";
 import type { HeaderFactory } from "./response-headers.js";
 
-interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
+interface KvRequestsParts extends ReadableState {
+  readonly driver: StepDriver;
+  readonly clock: Pick<Clock, "monotonicMs">;
   readonly maxTxnOps: number;
   readonly heap: HeapUse;
   readonly medium: Pick<StateMedium, "space">;
@@ -94,7 +97,7 @@ export class KvRequests implements KvApi {
     validateRange(request);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     const read = (): RangeAnswer | Promise<RangeAnswer> =>
-      whenReadable(this.#parts, () => {
+      this.#parts.store.phase.whenReadable(() => {
         this.#checkRead(request, request.revision, caller);
         return this.#timedRange(request, hidden, caller);
       });
@@ -135,7 +138,7 @@ export class KvRequests implements KvApi {
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeForTxn(request);
     if (isReadOnlyTxn(request)) {
       const read = (): TxnAnswer | Promise<TxnAnswer> =>
-        whenReadable(this.#parts, () => this.#readTxn(request, hidden, caller));
+        this.#parts.store.phase.whenReadable(() => this.#readTxn(request, hidden, caller));
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
     checkLeasesFit(request, this.#parts);
@@ -149,24 +152,27 @@ export class KvRequests implements KvApi {
     hidden: KeyRange | undefined,
     caller: Caller | undefined,
   ): TxnAnswer | Promise<TxnAnswer> {
-    const { store, applier } = this.#parts;
+    const { store, driver } = this.#parts;
     const checkAccess = (): void => {
       const { auth, authenticator, authorization } = this.#parts.access;
       if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
     };
     checkAccess();
     const lookUp = (): void => lookUpTxn(store, request);
-    return whenFetched(this.#parts, { lookUp, checkAccess, caller }, () => {
-      const header = this.#parts.header();
-      return readInSlices<TxnResponse, TxnAnswer>(this.#parts, {
-        steps: applier.keys.evaluateReadOnly(request, { hidden }),
-        signal: caller?.signal,
-        answer: (evaluated) => {
-          const response = { ...evaluated, header };
-          return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
-        },
-      });
-    });
+    const steps = this.#evaluateTxn(request, hidden, caller);
+    const options = { pins: true, signal: caller?.signal };
+    return this.#whenFetched({ lookUp, checkAccess }, caller, () => driver.run(steps, options));
+  }
+
+  *#evaluateTxn(
+    request: TxnRequest,
+    hidden: KeyRange | undefined,
+    caller: Caller | undefined,
+  ): Steps<TxnAnswer | Promise<TxnAnswer>> {
+    const header = this.#parts.header();
+    const evaluated = yield* this.#parts.applier.keys.evaluateReadOnly(request, { hidden });
+    const response = { ...evaluated, header };
+    return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
   }
 
   #whenDeletable<T>(
@@ -174,10 +180,10 @@ export class KvRequests implements KvApi {
     write: () => PromiseLike<T>,
   ): PromiseLike<T> {
     const { store, heap, medium } = this.#parts;
-    const replacement = this.#parts.replacement();
-    if (replacement) return replacement.then(() => this.#whenDeletable(deletions, write));
-    checkDeletionsFit(deletions, { index: store.index, heap });
-    return deleteIfDiskHasRoom(deletions, { index: store.index, space: medium.space }, write);
+    return store.phase.whenReadable(() => {
+      checkDeletionsFit(deletions, { index: store.index, heap });
+      return deleteIfDiskHasRoom(deletions, { index: store.index, space: medium.space }, write);
+    });
   }
 
   #writeTxn(
@@ -244,16 +250,15 @@ export class KvRequests implements KvApi {
     const { store, chunks } = this.#parts;
     const cursor = new AnswerCursor(this.#parts, response, chunks);
     try {
-      const mayRead = !this.#parts.replacement() && !store.reads.isSlow;
+      const mayRead = store.phase.canRead && !store.reads.isSlow;
       if (mayRead && cursor.step()) return cursor.finish();
     } catch (error) {
       cursor.close();
       throw error;
     }
     const bytesMax = Math.min(ANSWER_BYTES_MAX, store.log.bytes + TXN_EXTRA_BYTES);
-    return finishRange(cursor, this.#parts, { signal: caller?.signal, bytesMax }).then(() =>
-      cursor.finish(),
-    );
+    const limits = { signal: caller?.signal, bytesMax };
+    return finishRange(cursor, this.#parts.driver, limits).then(() => cursor.finish());
   }
 
   /** With `physical`, resolves only after the space has been freed. */
@@ -263,7 +268,7 @@ export class KvRequests implements KvApi {
     if (plain) {
       const { revision } = request;
       await this.#linearizably(() =>
-        whenReadable(this.#parts, () => plain.checkCompaction(revision)),
+        this.#parts.store.phase.whenReadable(() => plain.checkCompaction(revision)),
       );
       await plain.setMark(revision, log, caller);
       return { header: this.#parts.header() };
@@ -314,8 +319,29 @@ export class KvRequests implements KvApi {
   ): RangeAnswer | Promise<RangeAnswer> {
     const lookUp = (): void => lookUpRange(this.#parts.store, request, hidden);
     const checkAccess = (): void => this.#checkRead(request, request.revision, caller);
-    return whenFetched(this.#parts, { lookUp, checkAccess, caller }, () =>
+    return this.#whenFetched({ lookUp, checkAccess }, caller, () =>
       this.#rangeNow(request, hidden, caller),
+    );
+  }
+
+  /**
+   * Reads once the data for `lookUp` is in memory. After a wait, it checks the access again and reads
+   * the state of that later moment. That state is as linearizable as the earlier one.
+   */
+  #whenFetched<T>(
+    { lookUp, checkAccess }: { readonly lookUp: () => void; readonly checkAccess: () => void },
+    caller: Caller | undefined,
+    read: () => T | Promise<T>,
+  ): T | Promise<T> {
+    const { reads, phase } = this.#parts.store;
+    const fetched = reads.readAhead(lookUp);
+    if (!fetched) return read();
+    return fetched.then(() =>
+      phase.whenReadable(() => {
+        caller?.signal?.throwIfAborted();
+        checkAccess();
+        return read();
+      }),
     );
   }
 
@@ -328,7 +354,7 @@ export class KvRequests implements KvApi {
     const cursor = openRange(this.#parts, request, { pool: this.#parts.chunks, hidden });
     if (cursor.step()) return cursor.finish(header);
     const limits = { signal: caller?.signal, bytesMax: ANSWER_BYTES_MAX };
-    return finishRange(cursor, this.#parts, limits).then(() => cursor.finish(header));
+    return finishRange(cursor, this.#parts.driver, limits).then(() => cursor.finish(header));
   }
 
   #guardedKeysFor(caller: Caller | undefined): GuardedKeys | undefined {

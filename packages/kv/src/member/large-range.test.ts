@@ -1,4 +1,6 @@
 import { expect, it } from "vitest";
+import { StepDriver } from "../state/step-driver.js";
+import { StateFixture } from "../testing/state-fixture.js";
 import { finishRange } from "./large-range.js";
 
 it("finishRange() closes the cursor and runs no further step when the client has left", async () => {
@@ -15,8 +17,8 @@ it("finishRange() closes the cursor and runs no further step when the client has
   };
   // Each step takes a whole turn.
   const clock = { monotonicMs: () => 10 * calls.length };
-  const around = { clock, defer: setImmediate, replacement: () => undefined };
-  const finished = finishRange(cursor, around, { signal: client.signal, bytesMax: Infinity });
+  const driver = new StepDriver({ store: new StateFixture().store, clock, defer: setImmediate });
+  const finished = finishRange(cursor, driver, { signal: client.signal, bytesMax: Infinity });
   await expect(finished).rejects.toThrow("cancelled");
   expect(calls).toEqual(["step", "step", "close"]);
 });

@@ -1,24 +1,17 @@
-/**
- * Reads an answer that is too large for one turn of the event loop. Each turn runs a few steps of
- * its cursor, so that small requests, heartbeats and watchers are served in between. All steps read
- * the same revision (range-cursor.ts).
- */
-import type { Clock } from "@sagong/base";
+/** Reads an answer that is too large for one turn. All steps read the same revision (range-cursor.ts). */
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { RangeCursor } from "../apply/range-cursor.js";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
+import type { StepDriver } from "../state/step-driver.js";
 
-export interface LargeRangeDependencies {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  /** Runs a callback in the next turn of the event loop. */
-  readonly defer: (callback: () => void) => void;
-  /** Defined while the state cannot be read. See KvStateMachine. */
-  readonly replacement: () => Promise<void> | undefined;
-}
+type Cursor = Pick<RangeCursor, "readAhead" | "step" | "close" | "byteLength">;
 
 export interface ReadLimits {
   /** Aborted when the client has left. */
   readonly signal: AbortSignal | undefined;
   readonly bytesMax: number;
+  /** Ends the read early, with the step that reaches this size. */
+  readonly endBytes?: number;
 }
 
 /** Maximum size of an answer, as in etcd. */
@@ -26,28 +19,26 @@ export const ANSWER_BYTES_MAX: number = 2 ** 31 - 1;
 /** Time that a range may use in one turn. Concurrent ranges use separate turns. */
 const TURN_MS = 2;
 
-/** Resolves after the cursor's last step. Rejects if a step fails or a limit is exceeded. */
+/** Resolves with true after the cursor's last step. Rejects if a step fails or a limit is exceeded. */
 export async function finishRange(
-  cursor: Pick<RangeCursor, "readAhead" | "step" | "close" | "byteLength">,
-  { clock, defer, replacement }: LargeRangeDependencies,
-  { signal, bytesMax }: ReadLimits,
-): Promise<void> {
+  cursor: Cursor,
+  driver: StepDriver,
+  limits: ReadLimits,
+): Promise<boolean> {
   try {
-    let fetched = cursor.readAhead();
-    for (let isDone = false; !isDone;) {
-      if (fetched) await fetched;
-      await new Promise<void>((resolve) => defer(resolve));
-      await replacement();
-      signal?.throwIfAborted();
-      const endMs = clock.monotonicMs() + TURN_MS;
-      do {
-        isDone = cursor.step();
-        if (cursor.byteLength > bytesMax) throw tooLargeError(bytesMax);
-        fetched = isDone ? undefined : cursor.readAhead();
-      } while (!isDone && !fetched && clock.monotonicMs() < endMs);
-    }
+    return await driver.run(stepsOf(cursor, limits), { signal: limits.signal, turnMs: TURN_MS });
   } finally {
     cursor.close();
+  }
+}
+
+function* stepsOf(cursor: Cursor, limits: ReadLimits): Steps<boolean, Wait> {
+  yield cursor.readAhead() ?? END_OF_TURN;
+  for (;;) {
+    const isDone = cursor.step();
+    if (cursor.byteLength > limits.bytesMax) throw tooLargeError(limits.bytesMax);
+    if (isDone || cursor.byteLength >= (limits.endBytes ?? Infinity)) return isDone;
+    yield cursor.readAhead() ?? 0; // No cost, because time limits the turn.
   }
 }
 

@@ -23,15 +23,15 @@ import type { Lease, Lessor } from "../lease/lessor.js";
 import type { PeerLeases } from "../lease/peer-lease-service.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import type { LeaseApi } from "../rpc/store-api.js";
+import type { StepDriver } from "../state/step-driver.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import type { HeaderFactory } from "./response-headers.js";
 import type { ReadableState } from "../apply/range-cursor.js";
 import type { Steps } from "../mvcc/steps.js";
-import type { LargeRangeDependencies } from "./large-range.js";
-import { readInSlices, whenReadable } from "./read-in-slices.js";
 
-interface LeaseRequestsParts extends ReadableState, LargeRangeDependencies {
+interface LeaseRequestsParts extends ReadableState {
+  readonly driver: StepDriver;
   readonly electionTimeoutMs: number;
   readonly header: HeaderFactory;
   readonly lessor: Lessor;
@@ -76,7 +76,7 @@ export class LeaseRequests implements LeaseApi {
   async revoke({ id }: LeaseRevokeRequest, caller?: Caller): Promise<LeaseRevokeResponse> {
     const { store, log } = this.#parts;
     const closed = this.#guardedKeysFor(caller);
-    if (closed) await whenReadable(this.#parts, () => closed.checkLease(id, store.leases));
+    if (closed) await store.phase.whenReadable(() => closed.checkLease(id, store.leases));
     const response = await log.propose("leaseRevoke", LeaseRevocation.create({ id }), caller);
     await this.#parts.outlastFormerLeader();
     return response;
@@ -89,8 +89,8 @@ export class LeaseRequests implements LeaseApi {
     this.#guardedKeysFor(caller)?.checkLease(request.id);
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) {
-      const replacement = this.#parts.replacement();
-      if (replacement) return replacement.then(() => this.keepAlive(request, caller));
+      const { phase } = this.#parts.store;
+      if (!phase.canRead) return phase.whenReadable(() => this.keepAlive(request, caller));
       authorization.checkLeaseWritable(authenticator.requesterOf(caller), request.id);
     }
     const renewed = this.#parts.leaderLeases.renew(request);
@@ -122,16 +122,10 @@ export class LeaseRequests implements LeaseApi {
   async leases(caller?: Caller): Promise<LeaseLeasesResponse> {
     await this.#parts.reads.wait();
     await this.#parts.outlastFormerLeader();
-    const all = await whenReadable(this.#parts, () =>
-      readInSlices(this.#parts, {
-        steps: this.#listLeases(caller),
-        signal: caller?.signal,
-        answer: (found) => found.map(({ id }) => ({ id })),
-      }),
-    );
-    const leases = this.#guardedKeysFor(caller)
-      ? all.filter(({ id }) => !isReservedLease(id))
-      : all;
+    const options = { pins: true, signal: caller?.signal };
+    const found = await this.#parts.driver.run(this.#listLeases(caller), options);
+    const closed = this.#guardedKeysFor(caller);
+    const leases = found.flatMap(({ id }) => (closed && isReservedLease(id) ? [] : [{ id }]));
     return { header: this.#parts.header(), leases };
   }
 

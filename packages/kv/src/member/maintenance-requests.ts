@@ -43,11 +43,11 @@ import {
   StatusResponse,
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
-import type { HashSteps } from "../mvcc/hash-stored-blocks.js";
 import type { JobThread } from "../mvcc/job-host.js";
 import type { HashResult, MvccStore } from "../mvcc/mvcc-store.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.js";
-import type { KvStateMachine } from "../state/kv-state-machine.js";
+import type { StepDriver } from "../state/step-driver.js";
 import type { Quota } from "../upkeep/space-quota.js";
 import type { ClientProposer } from "./client-proposer.js";
 import { type ClusterVersion, downgradeTarget } from "./downgrades.js";
@@ -61,7 +61,6 @@ interface MaintenanceRequestsParts {
   readonly changes: MemberChanges;
   readonly raft: RaftNode;
   readonly store: MvccStore;
-  readonly machine: Pick<KvStateMachine, "replacement">;
   readonly reads: LinearizableReads;
   readonly quota: Quota;
   readonly isFullAlone: () => boolean;
@@ -77,8 +76,7 @@ interface MaintenanceRequestsParts {
   readonly quotaBytes: number;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly metrics: Pick<WorkMetrics, "onPromotion" | "hashSeconds" | "hashKvSeconds">;
-  /** Runs a callback in the next turn of the event loop. */
-  readonly defer: (callback: () => void) => void;
+  readonly driver: StepDriver;
 }
 
 export const ALARM_NAMES: ReadonlyMap<number, string> = new Map(
@@ -262,7 +260,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return { header: this.#parts.header() };
   }
 
-  #hashKv(revision: number, caller: Caller | undefined): HashSteps<HashResult> {
+  #hashKv(revision: number, caller: Caller | undefined): Steps<HashResult, Wait> {
     const { store, guard } = this.#parts;
     return store.hashKv(revision, guard?.keysForbiddenTo(caller)?.range);
   }
@@ -271,22 +269,14 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return { header: this.#parts.header(), hash, compactRevision, hashRevision: revision };
   }
 
-  /** Runs the steps, and yields to the event loop between them. */
   async #runHashSteps(
-    steps: HashSteps<HashResult>,
+    steps: Steps<HashResult, Wait>,
     durations: Histogram = this.#parts.metrics.hashKvSeconds,
   ): Promise<HashResult> {
-    const { clock } = this.#parts;
+    const { clock, driver } = this.#parts;
     const startedMs = clock.monotonicMs();
-    for (;;) {
-      await this.#parts.machine.replacement;
-      const step = steps.next();
-      if (step.done) {
-        durations.observe((clock.monotonicMs() - startedMs) / 1_000);
-        return step.value;
-      }
-      await step.value;
-      await new Promise<void>((resolve) => this.#parts.defer(resolve));
-    }
+    const result = await driver.run(steps);
+    durations.observe((clock.monotonicMs() - startedMs) / 1_000);
+    return result;
   }
 }

@@ -24,6 +24,7 @@ import { isDamage } from "../state/load-state.js";
 import { gateCalls } from "../rpc/gate-calls.js";
 import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
 import { isNew, type OpenState, openState } from "../state/open-state.js";
+import { StepDriver } from "../state/step-driver.js";
 import { type MemberParts, openParts } from "./open-parts.js";
 import type { MemberDependencies } from "./surroundings.js";
 
@@ -104,6 +105,7 @@ export async function startMember(
     const parts: MemberParts = withBootstrapGate(
       openParts({
         ...around,
+        driver: new StepDriver({ store, clock, defer: surroundings.defer }),
         onMembers: () => follow.membersChanged(),
         room: () => surroundings.disk.diskSpace(),
         random: seededRandom(randomSeed),

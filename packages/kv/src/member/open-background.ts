@@ -3,6 +3,7 @@
  * serving lagging watchers, and dropping old changes from memory.
  */
 import type { Timer } from "@sagong/base";
+import { END_OF_TURN } from "../mvcc/steps.js";
 import { BackgroundLoop } from "../state/background-loop.js";
 import { createCompactionLoop } from "../state/compaction-loop.js";
 import { createMergeLoop, createVerifyLoop } from "../state/index-loops.js";
@@ -25,19 +26,18 @@ const CATCH_UP_PAUSE_MS = 10;
 const RECENT_MS = 10_000;
 
 export function openBackground(context: MemberContext): BackgroundTasks {
-  const { state, clock, defer, metrics, onFatal } = context;
-  const { store, watchable, machine } = state;
-  const merges = createMergeLoop({ ...state, ...context, onError: onFatal });
-  const verification = createVerifyLoop({ ...state, ...context, onError: onFatal });
+  const { state, clock, metrics, onFatal } = context;
+  const { store, watchable } = state;
+  const parts = { ...state, ...context, onError: onFatal };
+  const merges = createMergeLoop(parts);
+  const verification = createVerifyLoop(parts);
   const wakeMerges = (): void => {
     if (store.isMerging) merges.wake();
   };
   wakeMerges();
   if (!store.isVerified) verification.wake();
   const compaction = createCompactionLoop({
-    ...state,
-    ...context,
-    onError: onFatal,
+    ...parts,
     onFinished: (tookMs) => {
       metrics.compactionMs.observe(tookMs);
       metrics.lastCompaction.set(Math.floor(clock.wallMs() / 1_000));
@@ -47,15 +47,9 @@ export function openBackground(context: MemberContext): BackgroundTasks {
       wakeMerges();
     },
   });
-  const catchUp = new BackgroundLoop({
-    clock,
-    defer,
-    pauseMs: CATCH_UP_PAUSE_MS,
-    step: () => {
-      if (!watchable.hasUnsynced) return "idle";
-      return !machine.replacement && watchable.syncWatchers() ? "more" : "later";
-    },
-    onError: onFatal,
+  const catchUp = new BackgroundLoop(parts, function* (pause) {
+    while (watchable.hasUnsynced)
+      yield watchable.syncWatchers() ? END_OF_TURN : pause(CATCH_UP_PAUSE_MS);
   });
   const wakeReaders = (): void => {
     if (watchable.hasUnsynced) catchUp.wake();

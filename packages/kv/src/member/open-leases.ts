@@ -19,7 +19,6 @@ import type { Consensus } from "./open-consensus.js";
 import type { MemberContext } from "./surroundings.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
 import { scanLease } from "../mvcc/scan-keys.js";
-import { readInSlices, whenReadable } from "./read-in-slices.js";
 
 export interface Leases {
   /** Sends requests to the leader, which may be this member. */
@@ -96,16 +95,11 @@ export function openLeases(
   };
 }
 
-async function readKeys({ state, clock, defer }: MemberContext, id: bigint): Promise<Uint8Array[]> {
-  const { store, machine } = state;
-  const parts = { store, clock, defer, replacement: () => machine.replacement };
+async function readKeys({ state, driver }: MemberContext, id: bigint): Promise<Uint8Array[]> {
   const keys: Uint8Array[] = [];
-  return await whenReadable(parts, () =>
-    readInSlices(parts, {
-      steps: scanLease(store, id, (key) => keys.push(fromBinaryString(key))),
-      answer: () => keys,
-    }),
-  );
+  const steps = scanLease(state.store, id, (key) => keys.push(fromBinaryString(key)));
+  await driver.run(steps, { pins: true });
+  return keys;
 }
 
 /** Every leader that has answered a renewal has an entry in the log of its successors. */

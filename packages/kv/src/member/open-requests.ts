@@ -23,7 +23,7 @@ export interface RequestHandlers {
 }
 
 export function openRequests(
-  { config, identity, state, raft, clock, defer, random, metrics, jobThread }: MemberContext,
+  { config, identity, state, raft, clock, driver, random, metrics, jobThread }: MemberContext,
   parts: {
     readonly header: HeaderFactory;
     readonly consensus: Consensus;
@@ -38,7 +38,7 @@ export function openRequests(
   },
 ): RequestHandlers {
   const { header, consensus, upkeep, access } = parts;
-  const { machine, applier, membership } = state;
+  const { applier, membership } = state;
   const { reads } = consensus;
   const chunks = new ChunkPool(clock);
   const log = new ClientProposer({
@@ -48,19 +48,16 @@ export function openRequests(
     authenticator: access.authenticator,
     isPlain: (caller) => parts.guard?.keysForbiddenTo(caller) !== undefined,
   });
-  const replacement = (): Promise<void> | undefined => machine.replacement;
-  const shared = { ...config, ...state, ...parts, log, reads, clock, defer, random, metrics };
+  const shared = { ...config, ...state, ...parts, log, reads, clock, driver, random, metrics };
   return {
     kv: new KvRequests({
       ...shared,
-      replacement,
       compaction: parts.background.compaction,
       chunks,
       heap: upkeep.quota.heap,
     }),
     lease: new LeaseRequests({
       ...shared,
-      replacement,
       leaderLeases: parts.leases.atLeader,
       outlastFormerLeader: parts.leases.outlastFormerLeader,
     }),
@@ -79,7 +76,7 @@ export function openRequests(
         ...state,
         header,
         clock,
-        defer,
+        driver,
         onSent: (seconds) => metrics.snapshotSeconds.observe(seconds),
       }),
     }),

@@ -14,10 +14,12 @@ import { validateRange } from "../apply/validate-request.js";
 import { StoreError } from "../errors/store-error.js";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
 import type { KeyRange } from "../mvcc/key-range.js";
-import { finishRange, type LargeRangeDependencies } from "./large-range.js";
+import type { StepDriver } from "../state/step-driver.js";
+import { finishRange } from "./large-range.js";
 import type { HeaderFactory } from "./response-headers.js";
 
-interface RangeStreamParts extends LargeRangeDependencies, ReadableState {
+interface RangeStreamParts extends ReadableState {
+  readonly driver: StepDriver;
   readonly header: HeaderFactory;
 }
 
@@ -54,8 +56,8 @@ export async function* streamRange(
   parts: RangeStreamParts,
   { request, hidden, signal, checkAccess }: StreamedRead,
 ): AsyncGenerator<EncodedMessage> {
-  const { store, replacement } = parts;
-  while (replacement()) await replacement();
+  const { store, driver } = parts;
+  while (!store.phase.canRead) await store.phase.whenReadable(() => {});
   checkAccess(request.revision);
   const header = parts.header();
   const upTo = { main: store.readRevision(request.revision), sub: Infinity };
@@ -65,16 +67,9 @@ export async function* streamRange(
   let isDone = false;
   const readUpTo = async (endBytes: number): Promise<void> => {
     if (isDone || writer.byteLength >= endBytes) return;
-    const step = (): boolean => (isDone = cursor.step()) || writer.byteLength >= endBytes;
     if (upTo.main < store.compactRevision) throw new StoreError("compacted");
     cursor.pin();
-    const steps = {
-      step,
-      readAhead: () => cursor.readAhead(),
-      close: () => cursor.close(),
-      byteLength: 0,
-    };
-    await finishRange(steps, parts, { signal, bytesMax: Infinity });
+    isDone = await finishRange(cursor, driver, { signal, bytesMax: Infinity, endBytes });
   };
   for (let takenBytes = 0; ;) {
     await readUpTo(takenBytes + MESSAGE_BYTES);
@@ -88,8 +83,7 @@ export async function* streamRange(
       return;
     }
     yield wrapResponse(pairs);
-    while (replacement()) await replacement();
-    checkAccess(upTo.main);
+    await store.phase.whenReadable(() => checkAccess(upTo.main));
   }
 }
 

@@ -47,7 +47,7 @@ export function registerMetrics(
     committedIndex: () => raft.status().commitIndex,
     appliedIndex: () => raft.status().appliedIndex,
     slowApplies: () => machine.slowApplies,
-    isInstallingSnapshot: () => machine.replacement !== undefined,
+    isInstallingSnapshot: () => !state.store.phase.canRead,
     readIndexes: consensus.reads.counts,
     quotaBytes: () => config.quotaBackendBytes,
     watcherCount: () => sum(watchSessions, (session) => session.watchCount),

@@ -15,6 +15,7 @@ import type { ClientActivity } from "../rpc/client-activity.js";
 import type { JobThread } from "../mvcc/job-host.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
 import type { OpenState } from "../state/open-state.js";
+import type { StepDriver } from "../state/step-driver.js";
 
 export interface MemberDependencies {
   readonly identity: ClusterIdentity;
@@ -73,7 +74,6 @@ export interface MemberContext extends Pick<
   | "clock"
   | "logger"
   | "afterCurrent"
-  | "defer"
   | "onFatal"
   | "isServing"
   | "jwtKeys"
@@ -83,6 +83,7 @@ export interface MemberContext extends Pick<
 > {
   readonly config: StoreConfig;
   readonly state: OpenState;
+  readonly driver: StepDriver;
   readonly raft: RaftNode;
   readonly clientUse: ClientActivity;
   readonly random: Random;

@@ -19,6 +19,7 @@ import { BLOCKS_CHECK_KEY } from "./blocks-check.js";
 import { deadListChecksum, encodeDeadList, mergeRevisions, type Revisions } from "./dead-list.js";
 import type { BlockEntry } from "./directory-page.js";
 import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
+import type { StorePhase } from "./store-phase.js";
 import { BLOCK_BYTES } from "./unfinished-block.js";
 import type { VersionBlock } from "./version-block.js";
 import { entryOf, SMALL_BYTES, type VersionLog } from "./version-log.js";
@@ -53,6 +54,7 @@ export class BlockCleaner {
   readonly #log: VersionLog;
   readonly #directory: BlockDirectory;
   readonly #backend: Backend;
+  readonly #phase: StorePhase;
   readonly #marked = new Map<string, DyingVersions>();
   #markedCount = 0;
   /** The remaining work of the sweep. Both lists are in descending order, and are taken from the end. */
@@ -60,10 +62,11 @@ export class BlockCleaner {
   /** Number of versions that sweeps have removed. */
   removedVersions = 0;
 
-  constructor(log: VersionLog, backend: Backend) {
+  constructor(log: VersionLog, backend: Backend, phase: StorePhase) {
     this.#log = log;
     this.#directory = log.directory;
     this.#backend = backend;
+    this.#phase = phase;
   }
 
   get isSweeping(): boolean {
@@ -106,8 +109,9 @@ export class BlockCleaner {
     try {
       return this.#continueSweep(versionsMax);
     } finally {
-      if (check.sum !== before) this.#backend.put(BLOCKS_CHECK_KEY, check.encode());
-      this.#backend.commit();
+      this.#phase.commitStep(() => {
+        if (check.sum !== before) this.#backend.put(BLOCKS_CHECK_KEY, check.encode());
+      });
     }
   }
 

@@ -1,5 +1,6 @@
 import type { Revisions } from "./dead-list.js";
 import type { Revision } from "./revision.js";
+import { BYTES_PER_KEY, type Steps } from "./steps.js";
 import { VersionBlock } from "./version-block.js";
 
 export interface BlockToCheck {
@@ -8,15 +9,15 @@ export interface BlockToCheck {
   readonly dead: Revisions;
 }
 
-/** Verifies each version that is not dead, and yields each block's size. Throws `DamagedDatabaseError`. */
-export function* checkBlocks(blocks: readonly BlockToCheck[]): Generator<number, undefined> {
+/** Verifies each version that is not dead. Throws `DamagedDatabaseError`. */
+export function* checkBlocks(blocks: readonly BlockToCheck[]): Steps<undefined, never, unknown> {
   for (const { first, bytes, dead } of blocks) {
     const block = VersionBlock.read(bytes, first);
     for (let i = 0, next = 0; i < block.count; i++) {
       if (dead[next] === block.mainAt(i) && dead[next + 1] === block.subAt(i)) next += 2;
       else block.check(i);
     }
-    yield bytes.length;
+    yield bytes.length / BYTES_PER_KEY;
   }
   return undefined;
 }

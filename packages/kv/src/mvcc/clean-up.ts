@@ -14,6 +14,7 @@ import { toBinaryString } from "./binary-string.js";
 import { BlockCleaner } from "./block-cleaner.js";
 import type { BlockEntry } from "./directory-page.js";
 import { compareRevisions, endOf, type Revision } from "./revision.js";
+import type { StorePhase } from "./store-phase.js";
 import type { StoredData } from "./stored-data.js";
 import type { VersionBlock } from "./version-block.js";
 import { VersionHead } from "./version-bytes.js";
@@ -33,15 +34,17 @@ const ITEMS_PER_WAIT = 300;
 export class CleanUp {
   readonly #data: StoredData;
   readonly #backend: Backend;
+  readonly #phase: StorePhase;
   readonly #cleaner: BlockCleaner;
   #walk: Walk | undefined;
   /** Entries of the lease index that the walk has found to be superseded. */
   #deadLeaseEntries = 0;
 
-  constructor(data: StoredData, backend: Backend) {
+  constructor(data: StoredData, backend: Backend, phase: StorePhase) {
     this.#data = data;
     this.#backend = backend;
-    this.#cleaner = new BlockCleaner(data.log, backend);
+    this.#phase = phase;
+    this.#cleaner = new BlockCleaner(data.log, backend, phase);
   }
 
   /** Versions that a compaction at this revision supersedes take no space in the blocks. */
@@ -120,8 +123,7 @@ export class CleanUp {
     if (this.#data.indexedRevision < compactRevision) this.#data.checkpoint(revision);
     // The blocks need their own batch: if a sweep fails, the applied mark may still be written, and
     // the mark depends on those blocks.
-    this.#data.log.flushToBackend();
-    this.#backend.commit();
+    this.#phase.commitStep(() => this.#data.log.flushToBackend());
     this.#walk = { target: compactRevision, next: { main: this.cleanedRevision, sub: 0 } };
   }
 

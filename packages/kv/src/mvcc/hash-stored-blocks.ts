@@ -6,13 +6,11 @@ import type { BlockEntry } from "./directory-page.js";
 import { type JobThread, runWithoutFiles } from "./job-host.js";
 import { type RetainedRange, type RetainedVersion, STEP_BYTES } from "./kept-versions.js";
 import { BEFORE_ALL, compareRevisions, type Revision } from "./revision.js";
+import type { Steps, Wait } from "./steps.js";
 import type { VersionBlock } from "./version-block.js";
 import { VersionHead } from "./version-bytes.js";
 import type { StateHash } from "./version-hash.js";
 import type { VersionLog } from "./version-log.js";
-
-/** The caller pauses after each step, and waits for the step's promise. */
-export type HashSteps<Result> = Generator<Promise<unknown> | undefined, Result>;
 
 interface HashOptions {
   readonly hash: StateHash;
@@ -26,7 +24,7 @@ interface HashOptions {
 export function* hashStoredBlocks(
   store: { readonly log: VersionLog },
   options: HashOptions,
-): HashSteps<Revision> {
+): Steps<Revision, Wait> {
   const { hash, range, thread } = options;
   for (let next = BEFORE_ALL; ;) {
     const { log } = store;

@@ -10,6 +10,7 @@ import { IndexBuilder, PREPARED_SPACES } from "./index-builder.js";
 import { StoreLoader } from "./open-store.js";
 import { revisionKey } from "./revision.js";
 import { keysOfLease } from "../testing/keys-of-lease.js";
+import { runAll } from "./steps.js";
 
 const EVERYTHING = { start: "", end: undefined };
 
@@ -123,7 +124,8 @@ describe("IndexBuilder", () => {
       hasRecord.push(backend.get(INDEX_RECORD_KEY) !== undefined);
       const fixture = restart(backend);
       expect(contentOf(fixture)).toEqual(expected);
-      expect(fixture.store.verifyStep(Infinity)).toBe(true);
+      runAll(fixture.store.verify(Infinity));
+      expect(fixture.store.isVerified).toBe(true);
       expect(fixture.backend.pairs().filter(([key]) => key[0] === SPACE_REVISION)).toEqual([]);
       const { index, leases } = fixture.store;
       const files = [...index.runSet.runs, ...leases.index.runSet.runs].map(({ file }) => file);

@@ -9,6 +9,7 @@ import type { IndexRun } from "../gen/store.js";
 import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
 import { type MergeJob, mergeRuns } from "./keys/run-merge.js";
 import { checkRun, type RunSpan } from "./keys/run-scan.js";
+import type { Steps } from "./steps.js";
 import type { StoreLimits } from "./store-limits.js";
 import { hashBlocks, type HashJob } from "./version-hash.js";
 
@@ -22,10 +23,10 @@ export type Job =
 export type JobResult = IndexRun | number | undefined;
 
 /**
- * Yields the number of bytes that were processed, a chunk of the output, or a span to read. The caller
+ * A job needs its caller to write chunks of the output, and to read spans. The caller
  * passes the span's bytes to the next step. Throws `DamagedDatabaseError`.
  */
-export type JobSteps = Generator<number | Uint8Array | RunSpan, JobResult, Uint8Array>;
+export type JobSteps = Steps<JobResult, Uint8Array | RunSpan, Uint8Array>;
 
 export function startJob(job: Job): JobSteps {
   switch (job.kind) {

@@ -5,6 +5,7 @@
 import type { KeyIndex } from "./keys/key-index.js";
 import { toBinaryString } from "./binary-string.js";
 import { BEFORE_ALL, compareRevisions, endOf, type Revision } from "./revision.js";
+import { END_OF_TURN, type Steps } from "./steps.js";
 import { VersionHead } from "./version-bytes.js";
 import type { VersionLog } from "./version-log.js";
 
@@ -40,7 +41,7 @@ export function* visitRetainedVersions(
     from = BEFORE_ALL,
   }: RetainedRange & { readonly from?: Revision },
   visit: (version: RetainedVersion) => void,
-): Generator<undefined, void> {
+): Steps<void> {
   let bytes = 0;
   let next = from;
   for (;;) {
@@ -63,7 +64,7 @@ export function* visitRetainedVersions(
     }
     if (bytes < STEP_BYTES) continue;
     bytes = 0;
-    yield undefined;
+    yield END_OF_TURN;
   }
 }
 

@@ -22,7 +22,7 @@ import { type Change, changeType, StoredChange } from "./change.js";
 import { changesOfKeys } from "./changes-of-keys.js";
 import { CleanUp } from "./clean-up.js";
 import { DiskReads } from "./disk-reads.js";
-import { type HashSteps, hashStoredBlocks } from "./hash-stored-blocks.js";
+import { hashStoredBlocks } from "./hash-stored-blocks.js";
 import type { JobThread } from "./job-host.js";
 import {
   isRetained,
@@ -36,8 +36,10 @@ import type { KeyIndex } from "./keys/key-index.js";
 import { OperationCounts } from "./operation-counts.js";
 import { BEFORE_ALL, endOf } from "./revision.js";
 import type { Offload } from "./running-job.js";
-import { Scrub } from "./scrub.js";
+import { scrub } from "./scrub.js";
+import type { Steps, Wait } from "./steps.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
+import { StorePhase } from "./store-phase.js";
 import { StoredData } from "./stored-data.js";
 import { type Version, VersionHead } from "./version-bytes.js";
 import { EtcdHash, StateHash } from "./version-hash.js";
@@ -66,23 +68,17 @@ export class MvccStore {
   readonly operations: OperationCounts = new OperationCounts();
   readonly limits: StoreLimits;
   readonly reads: DiskReads;
-  /**
-   * Whether background work may use the database. False while a snapshot replaces it, and while a
-   * batch is applied only in part.
-   */
-  isReadable = true;
+  readonly phase: StorePhase;
   readonly #backend: Backend;
   #data: StoredData;
   #cleanUp: CleanUp;
-  /** Reads the data that was not verified when it was loaded. */
-  #verification: Scrub | undefined;
+  /** The last revision of the loaded data, until that data is verified. */
+  #unverifiedRevision: number | undefined;
   #batchChanges = 0;
   #revision = 1;
   #compactRevision = 0;
   /** Revisions that are being read in steps, with the number of their readers. */
   readonly #pins = new Map<number, number>();
-  /** Number of times that a snapshot has replaced the content. */
-  #loads = 0;
   #sub = 0;
   #changes: Change[] = [];
 
@@ -93,11 +89,12 @@ export class MvccStore {
     clock?: Pick<Clock, "monotonicMs">,
   ) {
     this.#backend = backend;
+    this.phase = new StorePhase(backend);
     this.limits = { ...STORE_LIMITS, ...limits };
     this.#data = new StoredData(backend, this.limits);
     this.reads = new DiskReads(this.limits, clock, backend);
     this.#data.readThrough(this.reads);
-    this.#cleanUp = new CleanUp(this.#data, backend);
+    this.#cleanUp = new CleanUp(this.#data, backend, this.phase);
     backend.join(this.#data);
   }
 
@@ -123,7 +120,7 @@ export class MvccStore {
 
   // ── Opening ──────────────────────────────────────────────────────────────────────────────────
 
-  /** Takes over the content that was loaded at the start. */
+  /** Takes over the content that was loaded at the start, or from a snapshot. */
   restoreState(
     { revision, compactRevision }: MvccState,
     { data, isVerified }: { readonly data: StoredData; readonly isVerified: boolean },
@@ -132,20 +129,9 @@ export class MvccStore {
     this.#compactRevision = compactRevision;
     this.#data = data;
     data.readThrough(this.reads);
-    this.#cleanUp = new CleanUp(data, this.#backend);
-    this.#verification = isVerified ? undefined : new Scrub(data, revision);
+    this.#cleanUp = new CleanUp(data, this.#backend, this.phase);
+    this.#unverifiedRevision = isVerified ? undefined : revision;
     this.#backend.join(data);
-  }
-
-  /** Takes over the content of a new snapshot. Its receiver has verified it. */
-  replaceWith(state: MvccState, data: StoredData): void {
-    this.restoreState(state, { data, isVerified: true });
-    this.isReadable = true;
-    this.#loads++;
-  }
-
-  get loads(): number {
-    return this.#loads;
   }
 
   // ── Reading ──────────────────────────────────────────────────────────────────────────────────
@@ -327,7 +313,6 @@ export class MvccStore {
 
   /** Call it when a batch of entries will go on in a later turn. */
   pauseBatch(): void {
-    this.isReadable = false;
     // The background merges these changes, in slices of its own.
     this.#batchChanges = 0;
     if (this.#data.wantsCheckpoint) this.#data.spill();
@@ -336,7 +321,6 @@ export class MvccStore {
   /** Call it after the last entry of a batch, in the turn of its commit. */
   endBatch(): void {
     if (this.#data.hasSpilled) this.#data.checkpoint(this.#revision);
-    this.isReadable = true;
   }
 
   /** Does the index's work that cannot wait. Call it after each commit of applied entries. */
@@ -345,12 +329,14 @@ export class MvccStore {
     this.#batchChanges = 0;
     const { wantsCheckpoint, isMerging } = this.#data;
     const isDue = wantsCheckpoint || this.#data.unindexedBytes >= UNINDEXED_BYTES_MAX;
-    if (isDue) this.#data.checkpoint(this.#revision);
-    for (const { runSet } of [this.index, this.leases.index]) {
-      if (runSet.isLagging) runSet.mergeStep(MERGED_BYTES_PER_CHANGE * changes);
-      runSet.finishMerge();
-    }
-    if (isDue || isMerging) this.#backend.commit();
+    if (!isDue && !isMerging) return;
+    this.phase.commitStep(() => {
+      if (isDue) this.#data.checkpoint(this.#revision);
+      for (const { runSet } of [this.index, this.leases.index]) {
+        if (runSet.isLagging) runSet.mergeStep(MERGED_BYTES_PER_CHANGE * changes);
+        runSet.finishMerge();
+      }
+    });
   }
 
   get isMerging(): boolean {
@@ -363,7 +349,7 @@ export class MvccStore {
    */
   mergeStep(bytesMax: number, offload?: Offload): boolean {
     const hasWork = this.#data.mergeStep(bytesMax, offload);
-    if (this.isReadable) this.#data.finishMerges();
+    if (this.phase.is("idle")) this.phase.commitStep(() => this.#data.finishMerges());
     return hasWork;
   }
 
@@ -408,7 +394,7 @@ export class MvccStore {
 
   /**
    * Continues the clean-up. Each call does about as much work as copying `versionsMax` versions.
-   * Returns true if nothing is left to do. The caller commits the backend's batch. If the clean-up
+   * Returns true if nothing is left to do. Call it within `phase.commitStep`. If the clean-up
    * is held up by a reader, the caller tries again later.
    */
   compactStep(versionsMax: number): boolean {
@@ -422,13 +408,18 @@ export class MvccStore {
 
   /** Whether everything that was on disk at the start has been read and verified. */
   get isVerified(): boolean {
-    return this.#verification === undefined;
+    return this.#unverifiedRevision === undefined;
   }
 
-  /** Verifies about `bytesMax` more bytes. Returns true at the end. Throws `DamagedDatabaseError`. */
-  verifyStep(bytesMax: number, offload?: Offload): boolean {
-    if (this.#verification?.step(bytesMax, offload) === "done") this.#verification = undefined;
-    return this.isVerified;
+  /** Throws `DamagedDatabaseError`. A snapshot arrives verified, and so ends the work. */
+  *verify(stepBytes: number, thread?: JobThread): Steps<void, Wait> {
+    const lastRevision = this.#unverifiedRevision;
+    if (lastRevision === undefined) return;
+    for (const step of scrub(this.#data, { lastRevision, stepBytes, thread })) {
+      yield step;
+      if (this.isVerified) return;
+    }
+    this.#unverifiedRevision = undefined;
   }
 
   /** Makes the next start verify all versions and build the index again. Call it after damage was found. */
@@ -439,21 +430,23 @@ export class MvccStore {
   // ── Hashing ──────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Computes the hash that members compare with each other. The generator pauses regularly, so that
-   * the caller can do other work. Throws `StoreError` if a compaction overtakes it. A large store
-   * uses `thread`.
+   * Computes the hash that members compare with each other. Throws `StoreError` if a compaction
+   * overtakes it. A large store uses `thread`.
    */
-  hash(asked: number, thread?: JobThread): HashSteps<HashResult> {
+  hash(asked: number, thread?: JobThread): Steps<HashResult, Wait> {
     const isLarge = this.log.bytes >= this.limits.verifiedAtStartBytes;
     return this.#hash(asked, (range) => this.#hashState(range, isLarge ? thread : undefined));
   }
 
   /** Like `hash`, but computes etcd's hash and leaves out the `hidden` keys. */
-  hashKv(asked: number, hidden?: KeyRange): HashSteps<HashResult> {
+  hashKv(asked: number, hidden?: KeyRange): Steps<HashResult, Wait> {
     return this.#hash(asked, (range) => this.#hashAsEtcd(range, hidden));
   }
 
-  *#hash(asked: number, begin: (range: RetainedRange) => HashSteps<number>): HashSteps<HashResult> {
+  *#hash(
+    asked: number,
+    begin: (range: RetainedRange) => Steps<number, Wait>,
+  ): Steps<HashResult, Wait> {
     const range = { revision: this.readRevision(asked), compactRevision: this.#compactRevision };
     for (const steps = begin(range); ;) {
       const { done, value } = steps.next();
@@ -463,7 +456,7 @@ export class MvccStore {
     }
   }
 
-  *#hashState(range: RetainedRange, thread?: JobThread): HashSteps<number> {
+  *#hashState(range: RetainedRange, thread?: JobThread): Steps<number, Wait> {
     const hash = new StateHash();
     const { compactRevision } = range;
     const isHashed = (version: RetainedVersion): boolean =>
@@ -477,7 +470,7 @@ export class MvccStore {
     return hash.value;
   }
 
-  *#hashAsEtcd(range: RetainedRange, hidden?: KeyRange): HashSteps<number> {
+  *#hashAsEtcd(range: RetainedRange, hidden?: KeyRange): Steps<number, Wait> {
     const hash = new EtcdHash(this, range);
     yield* visitRetainedVersions(this, range, (version) => {
       if (hidden && contains(hidden, toBinaryString(version.head.key))) return;

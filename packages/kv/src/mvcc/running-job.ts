@@ -12,14 +12,13 @@ import type { IndexFiles } from "./backend.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import type { JobReply, JobThread } from "./job-host.js";
 import { type Job, type JobResult, type JobSteps, startJob } from "./job.js";
+import { BYTES_PER_KEY } from "./steps.js";
 
 /** Another thread for jobs. `wake` is called when a job that has waited for it can go on. */
 export interface Offload {
   readonly thread: JobThread;
   readonly wake: () => void;
 }
-
-export type JobProgress = "more" | "waiting" | "done";
 
 type State =
   | { readonly kind: "new" | "waiting" | "done" }
@@ -46,16 +45,15 @@ export class RunningJob {
 
   /**
    * The first call chooses the thread. A local job processes about `bytesMax` of its input. Throws
-   * `DamagedDatabaseError` and the errors of the files.
+   * `DamagedDatabaseError` and the errors of the files. Returns false while the job waits.
    */
-  step(bytesMax: number, offload?: Offload): JobProgress {
+  step(bytesMax: number, offload?: Offload): boolean {
     if (this.#state.kind === "new") this.#begin(offload);
     const state = this.#state;
     if (state.kind === "failed") throw state.error;
     if (state.kind === "answered") this.#handle(state.reply, state.offload);
     if (state.kind === "local") this.#runLocally(state.steps, bytesMax);
-    const { kind } = this.#state;
-    return kind === "waiting" || kind === "done" ? kind : "more";
+    return this.#state.kind !== "waiting";
   }
 
   #begin(offload?: Offload): void {
@@ -69,7 +67,7 @@ export class RunningJob {
       for (let bytes = 0, input = EMPTY_BYTES; bytes < bytesMax;) {
         const { done, value } = steps.next(input);
         if (done) return this.#finish(value);
-        if (typeof value === "number") bytes += value;
+        if (typeof value === "number") bytes += value * BYTES_PER_KEY;
         else if ("file" in value) input = this.#files.read(value.file, value);
         else this.#append(value);
       }

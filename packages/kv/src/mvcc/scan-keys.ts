@@ -42,10 +42,14 @@ export function* scanKeys(
   }
 }
 
-/** Visits the keys that a lease has now, in order and in steps. `visit` may delete its key. */
-export function scanLease(store: MvccStore, id: bigint, visit: (key: string) => void): Steps<void> {
+/** Visits the keys that a lease has at the first step, in order. `visit` may delete its key. */
+export function* scanLease(
+  store: MvccStore,
+  id: bigint,
+  visit: (key: string) => void,
+): Steps<void> {
   const { leases, log, limits, operations, revision } = store;
-  return scanKeys(
+  yield* scanKeys(
     { index: leases.index, log, limits, operations },
     { ...rangeOfLease(id), revision },
     ({ key }) => {

@@ -1,97 +1,63 @@
 /** Verifies all blocks up to a revision, and then all runs. The data may change between two steps. */
-import type { IndexFiles } from "./backend.js";
-import type { BlockToCheck } from "./check-blocks.js";
+import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
 import type { BlockEntry } from "./directory-page.js";
-import { runWithoutFiles } from "./job-host.js";
-import type { Run } from "./keys/run.js";
-import { BEFORE_ALL, type Revision } from "./revision.js";
-import { type JobProgress, type Offload, RunningJob } from "./running-job.js";
-import type { StoreLimits } from "./store-limits.js";
-import type { VersionLog } from "./version-log.js";
+import { type JobThread, runWithoutFiles } from "./job-host.js";
+import { BEFORE_ALL } from "./revision.js";
+import { RunningJob } from "./running-job.js";
+import { END_OF_TURN, runAll, type Steps, type Wait } from "./steps.js";
+import type { StoredData } from "./stored-data.js";
 
-interface ScrubbedData {
-  readonly log: VersionLog;
-  readonly runs: readonly Run[];
-  readonly files: IndexFiles;
-  readonly limits: StoreLimits;
+interface ScrubOptions {
+  readonly lastRevision: number;
+  readonly stepBytes: number;
+  readonly thread: JobThread | undefined;
 }
 
-export class Scrub {
-  readonly #data: ScrubbedData;
-  readonly #lastRevision: number;
-  readonly #uncheckedRuns: Run[];
-  #lastBlock: Revision = BEFORE_ALL;
-  #isWaiting = false;
-  #failure: { readonly error: unknown } | undefined;
-  #job: RunningJob | undefined;
-  /** The run that the job reads. */
-  #run: Run | undefined;
-
-  constructor(data: ScrubbedData, lastRevision: number) {
-    this.#data = data;
-    this.#lastRevision = lastRevision;
-    this.#uncheckedRuns = [...data.runs];
-  }
-
-  /** Verifies about `bytesMax` of blocks, or a part of a run. Throws `DamagedDatabaseError`. */
-  step(bytesMax: number, offload?: Offload): JobProgress {
-    if (this.#failure) throw this.#failure.error;
-    while (!this.#isWaiting) {
-      // A merge may replace the run. It verifies each page that it reads.
-      if (this.#run && !this.#data.runs.includes(this.#run)) this.#job = undefined;
-      const progress = this.#job?.step(bytesMax, offload) ?? "done";
-      if (progress !== "done") return progress;
-      if (!this.#beginNextJob(bytesMax, offload)) return "done";
+/** Throws `DamagedDatabaseError`. No wait rejects, so a caller may abandon data that was replaced. */
+export function* scrub(data: StoredData, options: ScrubOptions): Steps<void, Wait> {
+  const { runs, files, limits } = data;
+  const { stepBytes, thread } = options;
+  yield* scrubBlocks(data, options);
+  for (const run of runs) {
+    let resume: (() => void) | undefined;
+    const offload = thread && { thread, wake: () => resume?.() };
+    const job = new RunningJob({ kind: "check run", run: run.record, limits }, files);
+    // A merge may replace the run. It verifies each page that it reads.
+    while (data.runs.includes(run) && !job.isDone) {
+      if (!job.step(stepBytes, offload)) yield new Promise<void>((resolve) => (resume = resolve));
+      else if (!job.isDone) yield END_OF_TURN;
     }
-    return "waiting";
   }
+}
 
-  #beginNextJob(bytesMax: number, offload?: Offload): boolean {
-    const { log, files, limits } = this.#data;
-    const entries = this.#run ? [] : this.#takeBlocks(bytesMax);
-    if (entries.length === 0) {
-      this.#run = this.#uncheckedRuns.shift();
-      if (!this.#run) return false;
-      this.#job = new RunningJob({ kind: "check run", run: this.#run.record, limits }, files);
-    } else if (offload) void this.#fetchAndCheck(entries, offload);
-    else
-      this.#check(entries.map((one) => ({ ...this.#describe(one), bytes: log.read(one).bytes })));
-    return true;
-  }
-
-  #takeBlocks(bytesMax: number): BlockEntry[] {
+function* scrubBlocks({ log }: StoredData, options: ScrubOptions): Steps<void, Wait> {
+  const { lastRevision, stepBytes, thread } = options;
+  const describe = (entry: BlockEntry): Omit<BlockToCheck, "bytes"> => ({
+    first: entry.first,
+    dead: log.deadRevisionsOf(entry),
+  });
+  for (let last = BEFORE_ALL; ;) {
     const entries: BlockEntry[] = [];
-    for (let bytes = 0; bytes < bytesMax;) {
-      const entry = this.#data.log.directory.after(this.#lastBlock);
-      if (!entry || entry.first.main > this.#lastRevision) break;
+    let bytes = 0;
+    while (bytes < stepBytes) {
+      const entry = log.directory.after(last);
+      if (!entry || entry.first.main > lastRevision) break;
       entries.push(entry);
       bytes += entry.bytes;
-      this.#lastBlock = entry.first;
+      last = entry.first;
     }
-    return entries;
-  }
-
-  async #fetchAndCheck(entries: readonly BlockEntry[], offload: Offload): Promise<void> {
-    this.#isWaiting = true;
-    const fetch = async (entry: BlockEntry): Promise<BlockToCheck> => ({
-      ...this.#describe(entry),
-      bytes: (await this.#data.log.fetch(entry)).bytes,
-    });
-    try {
-      const blocks = await Promise.all(entries.map(fetch));
-      await runWithoutFiles({ kind: "check blocks", blocks }, offload.thread);
-    } catch (error) {
-      this.#failure = { error };
+    if (entries.length === 0) return;
+    if (!thread) {
+      runAll(checkBlocks(entries.map((one) => ({ ...describe(one), bytes: log.read(one).bytes }))));
+      if (bytes >= stepBytes) yield END_OF_TURN;
+      continue;
     }
-    this.#isWaiting = false;
-    offload.wake();
-  }
-
-  #describe(entry: BlockEntry): Omit<BlockToCheck, "bytes"> {
-    return { first: entry.first, dead: this.#data.log.deadRevisionsOf(entry) };
-  }
-
-  #check(blocks: readonly BlockToCheck[]): void {
-    this.#job = new RunningJob({ kind: "check blocks", blocks }, this.#data.files);
+    const errors: unknown[] = [];
+    yield Promise.all(
+      entries.map(async (one) => ({ ...describe(one), bytes: (await log.fetch(one)).bytes })),
+    )
+      .then((blocks) => runWithoutFiles({ kind: "check blocks", blocks }, thread))
+      .catch((error: unknown) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
   }
 }

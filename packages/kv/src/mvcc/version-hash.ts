@@ -13,6 +13,7 @@ import type { RetainedRange, RetainedVersion } from "./kept-versions.js";
 import { toBinaryString } from "./binary-string.js";
 import type { KeyIndex } from "./keys/key-index.js";
 import { compareRevisions, endOf, type Revision, revisionKey } from "./revision.js";
+import { BYTES_PER_KEY, type Steps } from "./steps.js";
 import { VersionBlock } from "./version-block.js";
 
 interface VersionHash {
@@ -41,13 +42,13 @@ export interface HashJob {
 }
 
 /** The steps of a job (job.ts). Verifies the versions at the positions, and adds them to the hash. */
-export function* hashBlocks({ seed, blocks }: HashJob): Generator<number, number> {
+export function* hashBlocks({ seed, blocks }: HashJob): Steps<number, never, unknown> {
   const hash = new StateHash();
   hash.value = seed;
   for (const { first, bytes, positions } of blocks) {
     const block = VersionBlock.read(bytes, first);
     for (const i of positions) hash.add({ revision: block.revisionAt(i), bytes: block.at(i) });
-    yield bytes.length;
+    yield bytes.length / BYTES_PER_KEY;
   }
   return hash.value;
 }

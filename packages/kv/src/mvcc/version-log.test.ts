@@ -7,6 +7,7 @@ import { BlockCleaner } from "./block-cleaner.js";
 import type { BlockEntry } from "./directory-page.js";
 import { BEFORE_ALL, type Revision } from "./revision.js";
 import { STORE_LIMITS } from "./store-limits.js";
+import { StorePhase } from "./store-phase.js";
 import { VersionBlock } from "./version-block.js";
 import { type Version, VersionHead, writeVersion } from "./version-bytes.js";
 import { VersionLog } from "./version-log.js";
@@ -215,7 +216,7 @@ describe("BlockCleaner", () => {
       backend.commit();
     }
     backend.write();
-    return { backend, log, cleaner: new BlockCleaner(log, backend) };
+    return { backend, log, cleaner: new BlockCleaner(log, backend, new StorePhase(backend)) };
   }
 
   function sweep(cleaner: BlockCleaner, backend: MemoryBackend): void {
@@ -265,7 +266,7 @@ describe("BlockCleaner", () => {
 
   it("merges the live versions from many small blocks, and copies them only once", () => {
     const { backend, log } = setUp();
-    const cleaner = new BlockCleaner(log, backend);
+    const cleaner = new BlockCleaner(log, backend, new StorePhase(backend));
     let sweeps = 0;
     for (let main = 2; main < 1_002; main++) {
       log.append(version(main, 200), 0);

@@ -1,24 +1,35 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
+import { END_OF_TURN } from "../mvcc/steps.js";
+import { StateFixture } from "../testing/state-fixture.js";
+import { BackgroundLoop } from "./background-loop.js";
+import { StepDriver } from "./step-driver.js";
 
-function setup(outcomes: readonly (StepOutcome | Error)[]) {
+function setup(outcomes: readonly ("more" | "later" | "idle" | Error)[]) {
   const clock = new VirtualClock();
   const deferred: (() => void)[] = [];
   const errors: unknown[] = [];
   let steps = 0;
-  const loop = new BackgroundLoop({
+  const { store } = new StateFixture();
+  const driver = new StepDriver({
+    store,
     clock,
     defer: (callback) => void deferred.push(callback),
-    pauseMs: 100,
-    step: () => {
+  });
+  const parts = { driver, clock, onError: (error: unknown) => errors.push(error) };
+  const loop = new BackgroundLoop(parts, function* (pause) {
+    for (;;) {
       const outcome = outcomes[steps++] ?? "idle";
       if (outcome instanceof Error) throw outcome;
-      return outcome;
-    },
-    onError: (error) => errors.push(error),
+      if (outcome === "idle") return;
+      yield outcome === "more" ? END_OF_TURN : pause(100);
+    }
   });
-  const turn = (): void => deferred.shift()?.();
+  const turn = async (): Promise<void> => {
+    await new Promise(setImmediate);
+    deferred.shift()?.();
+    await new Promise(setImmediate);
+  };
   return { clock, loop, turn, errors, steps: () => steps };
 }
 
@@ -27,23 +38,23 @@ describe("BackgroundLoop", () => {
     const { loop, turn, steps } = setup(["more", "more", "idle"]);
     loop.wake();
     loop.wake();
-    for (let i = 0; i < 5; i++) turn();
+    for (let i = 0; i < 5; i++) await turn();
     expect(steps()).toBe(3);
     await loop.waitUntilIdle();
   });
 
-  it("pauses when asked to, and resumes early on wake()", () => {
+  it("pauses when asked to, and resumes early on wake()", async () => {
     const { loop, turn, clock, steps } = setup(["later", "later", "idle"]);
     loop.wake();
-    turn();
+    await turn();
     clock.advance(99);
-    turn();
+    await turn();
     expect(steps()).toBe(1);
     clock.advance(1);
-    turn();
+    await turn();
     expect(steps()).toBe(2);
     loop.wake();
-    turn();
+    await turn();
     expect(steps()).toBe(3);
   });
 
@@ -52,19 +63,30 @@ describe("BackgroundLoop", () => {
     loop.wake();
     let done = false;
     const idle = loop.waitUntilIdle().then(() => (done = true));
-    turn();
-    await Promise.resolve();
+    await turn();
     expect(done).toBe(false);
-    turn();
+    await turn();
     await idle;
+  });
+
+  it("starts again after its work has ended, and runs no step after close()", async () => {
+    const { loop, turn, errors, steps } = setup(["idle", "later"]);
+    loop.wake();
+    await turn();
+    loop.wake();
+    await turn();
+    loop.close();
+    await turn();
+    await loop.waitUntilIdle();
+    expect([steps(), errors]).toEqual([2, []]);
   });
 
   it("stops and reports when a step throws", async () => {
     const { loop, turn, errors, steps } = setup([new Error("broken")]);
     loop.wake();
-    turn();
+    await turn();
     loop.wake();
-    turn();
+    await turn();
     expect(steps()).toBe(1);
     expect(errors).toEqual([new Error("broken")]);
     await loop.waitUntilIdle();

@@ -1,78 +1,70 @@
-/**
- * Runs background work in slices: calls `step` repeatedly while there is work to do, and lets the
- * event loop handle requests in between. Used for the clean-up of compactions and for slow
- * watchers.
- */
-import type { Clock, Timer } from "@sagong/base";
+/** Starts background work on the driver whenever there may be some. At most one run is active. */
+import type { Clock } from "@sagong/base";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
+import type { StepDriver } from "./step-driver.js";
 
-/**
- * "more": continue after the other work of the event loop. "later": continue after a pause. "idle":
- * wait for `wake`.
- */
-export type StepOutcome = "more" | "later" | "idle";
-
-interface BackgroundLoopOptions {
+export interface LoopParts {
+  readonly driver: StepDriver;
   readonly clock: Clock;
-  /** Runs a callback in the next turn of the event loop. */
-  readonly defer: (callback: () => void) => void;
-  readonly pauseMs: number;
-  readonly step: () => StepOutcome;
   readonly onError: (error: unknown) => void;
 }
 
-export class BackgroundLoop {
-  readonly #options: BackgroundLoopOptions;
-  #deferred = false;
-  #timer: Timer | undefined;
-  #closed = false;
-  #idle: (() => void)[] = [];
+/** Returns a wait that ends after the time, or at the next `wake`. */
+export type Pause = (durationMs: number) => Wait;
 
-  constructor(options: BackgroundLoopOptions) {
-    this.#options = options;
+export class BackgroundLoop {
+  readonly #parts: LoopParts;
+  readonly #work: (pause: Pause) => Steps<void, Wait>;
+  readonly #closed = new AbortController();
+  #running: Promise<void> | undefined;
+  #endPause: (() => void) | undefined;
+
+  /** `work` returns when nothing is left to do. */
+  constructor(parts: LoopParts, work: (pause: Pause) => Steps<void, Wait>) {
+    this.#parts = parts;
+    this.#work = work;
   }
 
   /** Called when there may be work to do. */
   wake(): void {
-    if (this.#deferred || this.#closed) return;
-    this.#timer?.cancel();
-    this.#timer = undefined;
-    this.#deferred = true;
-    this.#options.defer(() => this.#run());
+    const { signal } = this.#closed;
+    this.#endPause?.();
+    if (this.#running || signal.aborted) return;
+    // The driver rejects only after `close`, or after a failed snapshot, which its installer reports.
+    const run = this.#parts.driver.run(this.#steps(), { signal });
+    this.#running = Promise.resolve(run).catch(() => this.close());
   }
 
   /** Resolves when there is no work left. */
-  waitUntilIdle(): Promise<void> {
-    if (this.#closed || (!this.#deferred && !this.#timer)) return Promise.resolve();
-    return new Promise((resolve) => this.#idle.push(resolve));
+  async waitUntilIdle(): Promise<void> {
+    await this.#running;
   }
 
   close(): void {
-    this.#closed = true;
-    this.#timer?.cancel();
-    this.#timer = undefined;
-    this.#resolveIdleWaiters();
+    this.#closed.abort();
+    this.#endPause?.();
   }
 
-  #run(): void {
-    this.#deferred = false;
-    if (this.#closed) return;
-    let outcome: StepOutcome;
+  *#steps(): Steps<void, Wait> {
+    yield END_OF_TURN;
     try {
-      outcome = this.#options.step();
+      yield* this.#work((durationMs) => this.#pause(durationMs));
     } catch (error) {
       this.close();
-      this.#options.onError(error);
-      return;
+      this.#parts.onError(error);
     }
-    if (outcome === "more") return this.wake();
-    if (outcome === "idle") return this.#resolveIdleWaiters();
-    this.#timer = this.#options.clock.schedule(this.#options.pauseMs, () => {
-      this.#timer = undefined;
-      this.wake();
-    });
+    // Cleared in the last step, so that no later `wake` is lost.
+    this.#running = undefined;
   }
 
-  #resolveIdleWaiters(): void {
-    for (const resolve of this.#idle.splice(0)) resolve();
+  #pause(durationMs: number): Wait {
+    return new Promise<void>((resolve) => {
+      const timer = this.#parts.clock.schedule(durationMs, () => this.wake());
+      this.#endPause = () => {
+        this.#endPause = undefined;
+        timer.cancel();
+        resolve();
+      };
+    });
   }
 }

@@ -3,19 +3,17 @@
  * one slice, regardless of the amount of work. (etcd can block for a long time: issues #19406,
  * #11421.)
  */
-import type { Clock, Logger } from "@sagong/base";
+import type { Logger } from "@sagong/base";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { ReadGate } from "../mvcc/read-gate.js";
-import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
+import { BackgroundLoop, type LoopParts, type Pause } from "./background-loop.js";
 
-interface CompactionLoopOptions {
+interface CompactionLoopOptions extends LoopParts {
   readonly store: MvccStore;
-  readonly medium: Pick<StateMedium, "commit" | "backlogBytes" | "reclaim" | "space">;
-  readonly clock: Clock;
+  readonly medium: Pick<StateMedium, "backlogBytes" | "reclaim" | "space">;
   readonly logger: Logger;
-  readonly defer: (callback: () => void) => void;
-  readonly onError: (error: unknown) => void;
   /** Called after each compaction, with the time from its first removal to its last. */
   readonly onFinished: (tookMs: number) => void;
   /** Called after each slice of a compaction, with its duration. */
@@ -36,15 +34,8 @@ const STEP_VERSIONS = 100;
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
 export function createCompactionLoop(options: CompactionLoopOptions): BackgroundLoop {
-  const { clock, defer, onError } = options;
   const worker = new CompactionWorker(options);
-  return new BackgroundLoop({
-    clock,
-    defer,
-    pauseMs: PAUSE_MS,
-    step: () => worker.step(),
-    onError,
-  });
+  return new BackgroundLoop(options, (pause) => worker.run(pause));
 }
 
 class CompactionWorker {
@@ -67,34 +58,37 @@ class CompactionWorker {
     this.#gate = new ReadGate(options.store.reads);
   }
 
-  step(): StepOutcome {
+  *run(pause: Pause): Steps<void, Wait> {
+    const { store } = this.#options;
+    while (store.wantsCleanUp) {
+      if (store.phase.is("idle") && !store.isCleanUpHeld && !this.#gate.isWaiting) this.#trySlice();
+      if (store.wantsCleanUp) yield pause(PAUSE_MS);
+    }
+  }
+
+  #trySlice(): void {
     const { store, medium, clock } = this.#options;
-    if (!store.wantsCleanUp) return "idle";
-    if (this.#gate.isWaiting) return "later";
     const nowMs = clock.monotonicMs();
     // Every applied entry wakes this loop, but the pause for requests must still be kept.
-    if (!this.#hasWaited && nowMs - this.#pausedMs < PAUSE_MS) return "later";
-    if (!store.isReadable || store.isCleanUpHeld) return "later";
-    if (medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
+    if (!this.#hasWaited && nowMs - this.#pausedMs < PAUSE_MS) return;
+    if (medium.backlogBytes > BACKLOG_BYTES_MAX) return;
     // The originals of the copies are freed first. If that makes no room, the work goes on without copies.
     const hasRoom = this.#hasRoom;
     if (this.#hadRoom && !hasRoom) this.#reclaim();
     this.#hadRoom = hasRoom;
-    if (!hasRoom && this.#reclaiming) return "later";
+    if (!hasRoom && this.#reclaiming) return;
     const shareMs = this.#startedMs === undefined ? 0 : (nowMs - this.#pausedMs) / 4;
     const sliceMs = Math.min(Math.max(SLICE_MS, shareMs), SLICE_MS_MAX);
     if (store.isCompacting) this.#startedMs ??= nowMs;
-    let done = false;
-    do {
-      this.#hasWaited = !this.#gate.tryPass(() => store.lookUpCompactStep(STEP_VERSIONS));
-      if (this.#hasWaited) break;
-      done = store.compactStep(STEP_VERSIONS);
-    } while (!done && this.#hasRoom === hasRoom && clock.monotonicMs() - nowMs < sliceMs);
-    medium.commit();
+    store.phase.commitStep(() => {
+      do {
+        this.#hasWaited = !this.#gate.tryPass(() => store.lookUpCompactStep(STEP_VERSIONS));
+        if (this.#hasWaited || store.compactStep(STEP_VERSIONS)) return;
+      } while (this.#hasRoom === hasRoom && clock.monotonicMs() - nowMs < sliceMs);
+    });
     this.#pausedMs = clock.monotonicMs();
     if (this.#startedMs !== undefined) this.#options.onSlice(this.#pausedMs - nowMs);
     if (this.#startedMs !== undefined && !store.isCompacting) this.#onFinished(this.#startedMs);
-    return done ? "idle" : "later";
   }
 
   get #hasRoom(): boolean {

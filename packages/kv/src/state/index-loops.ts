@@ -1,19 +1,15 @@
 /** The background work on stored data that no request waits for: merges of the index, and verification. */
-import type { Clock, Logger } from "@sagong/base";
+import type { Logger } from "@sagong/base";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { JobThread } from "../mvcc/job-host.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { BackgroundLoop, type StepOutcome } from "./background-loop.js";
+import { BackgroundLoop, type LoopParts } from "./background-loop.js";
 
-interface IndexLoopOptions {
+interface IndexLoopOptions extends LoopParts {
   readonly store: MvccStore;
-  readonly medium: Pick<StateMedium, "commit" | "backlogBytes">;
-  readonly machine: { readonly replacement: Promise<void> | undefined };
+  readonly medium: Pick<StateMedium, "backlogBytes">;
   readonly jobThread?: JobThread | undefined;
-  readonly clock: Clock;
   readonly logger: Logger;
-  readonly defer: (callback: () => void) => void;
-  readonly onError: (error: unknown) => void;
 }
 
 /** A slice on this thread merges this much, which takes about 1 ms. A pause for requests follows. */
@@ -26,34 +22,31 @@ const VERIFY_SLICE_BYTES = 128 * 1024;
 const VERIFY_PAUSE_MS = 32;
 
 export function createMergeLoop(options: IndexLoopOptions): BackgroundLoop {
-  const { store, medium, machine, jobThread: thread, clock } = options;
+  const { store, medium, jobThread: thread, clock } = options;
   const offload = thread && { thread, wake: () => loop.wake() };
   let pausedMs = Number.NEGATIVE_INFINITY;
-  const step = (): StepOutcome => {
-    if (!store.isMerging) return "idle";
-    // Every applied entry wakes this loop, but the pause for requests must still be kept.
-    if (clock.monotonicMs() - pausedMs < MERGE_PAUSE_MS) return "later";
-    if (machine.replacement || medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
-    const hasWork = store.mergeStep(MERGE_SLICE_BYTES, offload);
-    if (store.isReadable) medium.commit();
-    if (!hasWork) return "idle";
-    pausedMs = clock.monotonicMs();
-    return "later";
-  };
-  const loop: BackgroundLoop = new BackgroundLoop({ ...options, pauseMs: MERGE_PAUSE_MS, step });
+  const loop: BackgroundLoop = new BackgroundLoop(options, function* (pause) {
+    while (store.isMerging) {
+      // Every applied entry wakes this loop, but the pause for requests must still be kept.
+      const isDue = clock.monotonicMs() - pausedMs >= MERGE_PAUSE_MS;
+      if (isDue && medium.backlogBytes <= BACKLOG_BYTES_MAX) {
+        if (!store.mergeStep(MERGE_SLICE_BYTES, offload)) return;
+        pausedMs = clock.monotonicMs();
+      }
+      yield pause(MERGE_PAUSE_MS);
+    }
+  });
   return loop;
 }
 
 /** Reads the data that the start has not verified, once. Damage stops the member. */
 export function createVerifyLoop(options: IndexLoopOptions): BackgroundLoop {
   const { store, jobThread: thread, logger } = options;
-  // An answer waits for the next slice, which keeps the pace.
-  const offload = thread && { thread, wake: () => {} };
-  const step = (): StepOutcome => {
-    if (store.isVerified) return "idle";
-    if (!store.isReadable || !store.verifyStep(VERIFY_SLICE_BYTES, offload)) return "later";
-    logger.info("all stored data verified");
-    return "idle";
-  };
-  return new BackgroundLoop({ ...options, pauseMs: VERIFY_PAUSE_MS, step });
+  return new BackgroundLoop(options, function* (pause) {
+    for (const steps = store.verify(VERIFY_SLICE_BYTES, thread); !store.isVerified;) {
+      const step = store.phase.is("idle") ? steps.next() : undefined;
+      if (step?.done) logger.info("all stored data verified");
+      else yield Promise.all([step?.value, pause(VERIFY_PAUSE_MS)]);
+    }
+  });
 }

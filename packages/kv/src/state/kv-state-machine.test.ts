@@ -186,10 +186,9 @@ describe("KvStateMachine.installSnapshot()", () => {
     let hadToWait = false;
     const reader = async (): Promise<void> => {
       while (to.machine.appliedIndex === 20) {
-        const { replacement } = to.machine;
-        if (replacement) {
+        if (!to.store.phase.canRead) {
           hadToWait = true;
-          await replacement;
+          await to.store.phase.whenReadable(() => {});
           continue;
         }
         expect(to.store.revision).toBe(21);
@@ -201,7 +200,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     await Promise.all([transferSnapshot(from, to), reader()]);
     expect(looks).toBeGreaterThan(0);
     expect(hadToWait).toBe(true);
-    expect(to.machine.replacement).toBeUndefined();
+    expect(to.store.phase.is("idle")).toBe(true);
     expect(values(to)).toEqual(values(from));
   });
 
@@ -217,7 +216,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     to.machine.apply(puts(11, 20));
     const catchUp = async (): Promise<void> => {
       while (to.machine.appliedIndex === 20) {
-        if (!to.machine.replacement) to.watchable.syncWatchers();
+        if (to.store.phase.canRead) to.watchable.syncWatchers();
         await new Promise((resolve) => setImmediate(resolve));
       }
     };
@@ -244,7 +243,7 @@ describe("KvStateMachine.installSnapshot()", () => {
       "the image is of index 30 and term 1, expected 31 and 1",
     );
     await snapshot.close();
-    expect(to.machine).toMatchObject({ appliedIndex: 5, replacement: undefined });
+    expect([to.machine.appliedIndex, to.store.phase.is("idle")]).toEqual([5, true]);
     expect(await hash(to)).toEqual(before);
     to.machine.apply(puts(6, 10));
     expect(to.store.revision).toBe(11);

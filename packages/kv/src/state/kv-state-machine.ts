@@ -12,9 +12,9 @@
  * S3 an entry at or below the applied index is not applied again. An entry is applied as a whole:
  *    no backend batch ends within one.
  * S4 a batch that visits many keys pauses after each slice. Meanwhile, the applied index stays that
- *    of the previous batch, and no background work commits.
+ *    of the previous batch, and no background work commits (mvcc/store-phase.ts).
  */
-import { assert, AssertionError, type Clock, type Logger } from "@sagong/base";
+import { AssertionError, type Clock, type Logger } from "@sagong/base";
 import {
   type ConfState,
   type Entry,
@@ -41,7 +41,7 @@ import type { JobThread } from "../mvcc/job-host.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { readMark } from "../mvcc/open-store.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
-import { isSteps, runSlice, type Steps } from "../mvcc/steps.js";
+import { isSteps, type Steps } from "../mvcc/steps.js";
 import type { WatchableStore } from "../watch/watchable-store.js";
 import { type LoadedState, loadState } from "./load-state.js";
 
@@ -101,9 +101,6 @@ export class KvStateMachine implements StateMachine {
   #observer: ApplyObserver | undefined;
   #index: number;
   #term: number;
-  #replacement: Promise<void> | undefined;
-  /** The batch that is being applied. */
-  #batch: Steps<void> | undefined;
   #slowApplies = 0;
 
   private constructor(parts: KvStateMachineParts, mark: AppliedMark) {
@@ -142,16 +139,8 @@ export class KvStateMachine implements StateMachine {
     return this.#parts.membership.confState;
   }
 
-  /**
-   * Defined while a snapshot replaces the database and nothing can be read. Readers must wait for it.
-   * Rejects if the member is about to stop.
-   */
-  get replacement(): Promise<void> | undefined {
-    return this.#replacement;
-  }
-
   get isPaused(): boolean {
-    return this.#batch !== undefined;
+    return this.#parts.store.phase.is("applying");
   }
 
   prepare(entries: readonly Entry[]): Promise<void> | undefined {
@@ -168,21 +157,20 @@ export class KvStateMachine implements StateMachine {
   }
 
   apply(entries: readonly Entry[]): void {
-    assert(!this.#batch, "Cannot apply entries while an earlier batch is paused");
-    this.#batch = this.#applyBatch(entries);
+    this.#parts.store.phase.beginBatch(this.#applyBatch(entries));
     this.resume();
   }
 
   resume(): void {
     const { store, watchable } = this.#parts;
     try {
-      if (!this.#batch || runSlice(this.#batch, store.limits.sliceKeys).done) return;
+      store.phase.continueBatch(store.limits.sliceKeys);
+      if (!this.isPaused) return;
       store.pauseBatch();
       watchable.flush();
     } catch (error) {
       // Background work must not commit the part of the batch that was written (S1).
-      store.isReadable = false;
-      this.#batch = undefined;
+      store.phase.fail(error);
       throw error;
     }
   }
@@ -223,7 +211,6 @@ export class KvStateMachine implements StateMachine {
     }
     this.#index = index;
     this.#term = term;
-    this.#batch = undefined;
     this.#commitBatch(applied);
     if (clock.monotonicMs() - startedMs > SLOW_APPLY_MS) this.#slowApplies++;
   }
@@ -249,7 +236,7 @@ export class KvStateMachine implements StateMachine {
     // Written even if the batch contains no blocks, so that missing earlier blocks are detected.
     medium.put(BLOCKS_CHECK_KEY, store.log.check.encode());
     medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));
-    medium.commit();
+    store.phase.commitBatch();
     for (const [i, batch] of proposals.entries())
       this.#observer?.onResults(batch, results[i] ?? []);
     if (changes.length > 0) this.#observer?.onMembers(changes);
@@ -277,7 +264,6 @@ export class KvStateMachine implements StateMachine {
     onWhole: () => Promise<void> = () => Promise.resolve(),
   ): Promise<void> {
     const { medium, store, lessor, auth, watchable, membership, applier } = this.#parts;
-    const ends = { resolve: (): void => {}, reject: (_error: unknown): void => {} };
     let next: LoadedState & LoadedParts;
     try {
       await medium.installSnapshot(chunks, {
@@ -286,29 +272,22 @@ export class KvStateMachine implements StateMachine {
           checkMark((await this.#loadAside(snapshot, "always")).mark, metadata);
           await onWhole();
         },
-        beforeSwap: () => {
-          store.isReadable = false;
-          this.#replacement = new Promise((resolve, reject) =>
-            Object.assign(ends, { resolve, reject }),
-          );
-          this.#replacement.catch(() => {}); // There may be no reader that waits for this promise.
-        },
+        beforeSwap: () => store.phase.beginReplacement(),
       });
       next = await this.#loadAside(medium, "never");
     } catch (error) {
-      ends.reject(error);
+      if (store.phase.is("replacing")) store.phase.fail(error);
       throw error;
     }
-    store.replaceWith(next.mark, next.data);
+    store.restoreState(next.mark, { data: next.data, isVerified: true }); // By `inspect`.
     lessor.adopt(next.lessor);
     auth.adopt(next.auth);
     membership.adopt(next.membership);
     applier.declarations.load(next.mark);
     this.#index = metadata.index;
     this.#term = metadata.term;
-    this.#replacement = undefined;
+    store.phase.endReplacement();
     watchable.resyncAll();
-    ends.resolve();
     this.#observer?.onMembers([]);
     this.#observer?.onApplied(this.#index);
   }

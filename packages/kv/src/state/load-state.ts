@@ -2,7 +2,7 @@
  * Loads the state of a member from its database. The stored index is used if it matches the blocks
  * and can be read. Otherwise it is built again, which also verifies every version.
  */
-import { type Clock, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { AuthStore } from "../auth/auth-store.js";
 import { isCorruptionError } from "../backend/open-folder.js";
 import type { KeyBounds, StateMedium } from "../backend/state-medium.js";
@@ -18,7 +18,7 @@ import {
   END_OF_SMALL_PAIRS,
   StoreLoader,
 } from "../mvcc/open-store.js";
-import { Scrub } from "../mvcc/scrub.js";
+import { scrub } from "../mvcc/scrub.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
 import { StoredData } from "../mvcc/stored-data.js";
 
@@ -97,17 +97,8 @@ async function openIndex(
 }
 
 async function verifyAll(data: StoredData, clock: Clock, thread?: JobThread): Promise<void> {
-  const scrub = new Scrub(data, Infinity);
-  let resume: (() => void) | undefined;
-  const offload = thread && { thread, wake: () => resume?.() };
-  for (;;) {
-    const progress = scrub.step(VERIFIED_BYTES_A_TURN, offload);
-    if (progress === "done") return;
-    await new Promise<void>((resolve) => {
-      if (progress === "waiting") resume = resolve;
-      else clock.schedule(0, resolve);
-    });
-  }
+  const steps = scrub(data, { lastRevision: Infinity, stepBytes: VERIFIED_BYTES_A_TURN, thread });
+  for (const step of steps) await (typeof step === "number" ? sleep(clock, 0) : step);
 }
 
 async function buildIndex(loader: StoreLoader, options: LoadOptions): Promise<OpenIndex> {

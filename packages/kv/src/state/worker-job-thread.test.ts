@@ -1,6 +1,7 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryBackend } from "../backend/memory-backend.js";
+import { scanLease } from "../mvcc/scan-keys.js";
 import { WorkerJobThread } from "./worker-job-thread.js";
 import { TINY_LIMITS } from "../testing/tiny-limits.js";
 import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
@@ -93,10 +94,10 @@ describe("a merge in a worker thread", () => {
 
   it("finishes only after a paused batch", () => {
     const { store } = createStore();
-    store.pauseBatch();
+    store.phase.beginBatch(scanLease(store, 1n, () => {}));
     store.mergeStep(Infinity);
     expect(store.index.runSet.runs).toHaveLength(4);
-    store.endBatch();
+    store.phase.commitBatch();
     store.afterCommit();
     expect(store.index.runSet.runs).toHaveLength(1);
   });

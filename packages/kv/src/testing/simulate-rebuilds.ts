@@ -14,6 +14,7 @@ import { CompactionRequest } from "../gen/rpc.js";
 import { visitRetainedVersions } from "../mvcc/kept-versions.js";
 import { BEFORE_ALL } from "../mvcc/revision.js";
 import { keyRange } from "../mvcc/key-range.js";
+import { runAll } from "../mvcc/steps.js";
 import { STORE_LIMITS } from "../mvcc/store-limits.js";
 import { RandomRequests, type Request } from "./random-requests.js";
 import { StateFixture } from "./state-fixture.js";
@@ -66,8 +67,8 @@ function findLeftovers(fixture: StateFixture): string | undefined {
   for (let entry = directory.after(BEFORE_ALL); entry; entry = directory.after(entry.first)) {
     stored += entry.count - entry.dead;
   }
-  for (const steps = visitRetainedVersions(store, store, () => kept++); !steps.next().done;);
-  store.verifyStep(Infinity);
+  runAll(visitRetainedVersions(store, store, () => kept++));
+  runAll(store.verify(Infinity));
   return stored === kept ? undefined : `the blocks hold ${stored} versions, expected ${kept}`;
 }
 

@@ -18,7 +18,7 @@ import { AppliedMark, InternalRequest, type Requester } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
 import { APPLIED_MARK_KEY, type Pair } from "../mvcc/backend.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
-import { type HashResult, MvccStore } from "../mvcc/mvcc-store.js";
+import { MvccStore } from "../mvcc/mvcc-store.js";
 import { StoreLoader } from "../mvcc/open-store.js";
 import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
 import { isSteps, runAll } from "../mvcc/steps.js";
@@ -105,7 +105,11 @@ export class StateFixture {
       this.backend.commit();
       this.store.afterCommit();
     }
-    this.store.mergeStep(MERGED_BYTES);
+    // Unlike `store.mergeStep`, this leaves the commits to the test.
+    for (const { runSet } of [this.store.index, this.store.leases.index]) {
+      runSet.mergeStep(MERGED_BYTES);
+      runSet.finishMerge();
+    }
     if ("error" in result) return result;
     const { response } = result;
     if (!("responses" in response) && !("prevKvs" in response)) return result;
@@ -151,19 +155,12 @@ export class StateFixture {
   }
 
   hash(revision = 0): number {
-    return runHashSteps(this.store.hash(revision));
+    return runAll(this.store.hash(revision)).hash;
   }
 
   /** Returns etcd's hash. */
   hashKv(revision = 0): number {
-    return runHashSteps(this.store.hashKv(revision));
-  }
-}
-
-function runHashSteps(steps: Generator<unknown, HashResult>): number {
-  for (;;) {
-    const step = steps.next();
-    if (step.done) return step.value.hash;
+    return runAll(this.store.hashKv(revision)).hash;
   }
 }
 

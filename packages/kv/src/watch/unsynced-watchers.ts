@@ -145,7 +145,7 @@ export class UnsyncedWatchers {
   #hasFewKeys(range: KeyRange): boolean {
     if (isSingleKey(range)) return true;
     const { store, limits } = this.#dependencies;
-    if (!store.isReadable) return false;
+    if (!store.phase.is("idle")) return false;
     let count = 0;
     store.index.forEach(range, AFTER_ALL, () => ++count > limits.aloneKeys);
     return count <= limits.aloneKeys;

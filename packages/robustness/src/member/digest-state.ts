@@ -21,7 +21,7 @@ import { keysOfLease } from "@sagong/kv/testing";
  */
 export function digestFullState(state: OpenState): AppliedDigest | undefined {
   const { store, membership, machine } = state;
-  if (machine.replacement || machine.isPaused) return undefined;
+  if (!store.phase.is("idle")) return undefined;
   const digest = new Digest();
   const steps = store.hash(0);
   let step = steps.next();
@@ -38,13 +38,12 @@ export function digestFullState(state: OpenState): AppliedDigest | undefined {
  * The in-memory state that the member serves requests from. Undefined while it is being replaced.
  */
 export function servedStateOf({ state, raft }: RunningMember): ServedState | undefined {
-  if (state.machine.replacement || state.machine.isPaused || state.refillable.isHeld)
-    return undefined;
+  if (!state.store.phase.is("idle") || state.refillable.isHeld) return undefined;
   return {
     // Each restart adds an empty entry. Empty entries are ignored, so that the states before and
     // after a restart have the same index.
     index: lastEntryWithData(raft.inspect().log, state.machine.appliedIndex),
-    rebuilds: state.store.loads,
+    rebuilds: state.store.phase.generation,
     digests: () => digestServedState(state),
   };
 }

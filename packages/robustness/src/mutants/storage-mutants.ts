@@ -166,13 +166,22 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/state/kv-state-machine.ts",
     edits: [
       {
-        find: "medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));\n        medium.commit();",
+        find: "medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));\n        store.phase.commitBatch();",
         replace:
-          "medium.commit();\n        medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));",
+          "store.phase.commitBatch();\n        medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));",
       },
     ],
     expects: ["no-crash", "members-equal", "members-equal-hash", "liveness"],
     hints: { faults: ["kill-all", "restart-storm"] },
+  },
+  {
+    name: "commit-during-a-paused-batch",
+    class: "own: atomicity",
+    mistake: "a merge of the index commits while a batch of entries is paused",
+    file: "packages/kv/src/mvcc/mvcc-store.ts",
+    edits: [{ find: 'if (this.phase.is("idle"))', replace: "" }],
+    expects: ["no-crash", "liveness"],
+    hints: { seed: 4 },
   },
   {
     name: "entries-applied-twice",

@@ -3,6 +3,7 @@
  * has superseded.
  */
 import type { IndexRun } from "../../gen/store.js";
+import { BYTES_PER_KEY, type Steps } from "../steps.js";
 import type { StoreLimits } from "../store-limits.js";
 import type { EntryFields } from "./index-entry.js";
 import { LeafReader } from "./leaf-reader.js";
@@ -44,7 +45,7 @@ export function countRunsToMerge(sizes: readonly number[]): number {
 /** The steps of a job (job.ts). Returns undefined if no entry is left. */
 export function* mergeRuns(
   job: MergeJob,
-): Generator<number | Uint8Array | RunSpan, IndexRun | undefined, Uint8Array> {
+): Steps<IndexRun | undefined, Uint8Array | RunSpan, Uint8Array> {
   const writer = new RunWriter(job.file, job.limits);
   const merge = new RunMerge(writer, job.cleanedRevision);
   const queue: Input[] = [];
@@ -57,7 +58,7 @@ export function* mergeRuns(
     const leaf = yield* merge.addUntilLeafEnds(queue).scan.nextLeaf();
     openLeaf(queue, leaf);
     yield* writer.chunks.splice(0);
-    yield leaf?.length ?? 0;
+    yield (leaf?.length ?? 0) / BYTES_PER_KEY;
   }
   merge.release();
   const run = writer.finish();

@@ -10,6 +10,7 @@ import {
   type IndexRun,
 } from "../../gen/store.js";
 import type { FileSpan } from "../backend.js";
+import { BYTES_PER_KEY, type Steps } from "../steps.js";
 import type { StoreLimits } from "../store-limits.js";
 import { checkPage } from "./run-pages.js";
 
@@ -18,7 +19,7 @@ export interface RunSpan extends FileSpan {
 }
 
 /** Work that asks its caller for the bytes of spans. */
-type Reading<Result> = Generator<RunSpan, Result, Uint8Array>;
+type Reading<Result> = Steps<Result, RunSpan, Uint8Array>;
 
 interface UnreadPage {
   readonly pointer: IndexPagePointer;
@@ -30,13 +31,11 @@ interface UnreadPage {
 /** A span is about as long as the leaves of this many branches: 1 MiB. */
 const BRANCHES_PER_SPAN = 4;
 
-/** Verifies each page, and yields the size of each leaf. Throws `DamagedDatabaseError`. */
-export function* checkRun(
-  run: IndexRun,
-  limits: StoreLimits,
-): Generator<RunSpan | number, undefined, Uint8Array> {
+/** Verifies each page. Throws `DamagedDatabaseError`. */
+export function* checkRun(run: IndexRun, limits: StoreLimits): Reading<undefined> {
   const scan = new RunScan(run, limits);
-  for (let leaf = yield* scan.nextLeaf(); leaf; leaf = yield* scan.nextLeaf()) yield leaf.length;
+  for (let leaf = yield* scan.nextLeaf(); leaf; leaf = yield* scan.nextLeaf())
+    yield leaf.length / BYTES_PER_KEY;
   return undefined;
 }
 

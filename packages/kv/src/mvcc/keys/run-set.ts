@@ -135,7 +135,7 @@ export class RunSet {
     if (!merge) return false;
     const localEntriesMax = LOCAL_CHECKPOINTS_MAX * this.#limits.recentChangesMax;
     const isLarge = countEntries(merge.inputs) > localEntriesMax;
-    return merge.job.step(bytesMax, isLarge ? offload : undefined) !== "waiting";
+    return merge.job.step(bytesMax, isLarge ? offload : undefined);
   }
 
   /** Replaces the inputs of the newest merge by its run, if that is written. */
