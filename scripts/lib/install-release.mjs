@@ -11,6 +11,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -43,7 +44,7 @@ async function installCommit(tools, commit) {
   install(); // The bundler is a dependency.
   console.log(`Building the release ${commit} …`);
   mkdirSync(join(tools, "released"), { recursive: true });
-  const sources = mkdtempSync(join(tools, "release-"));
+  const sources = mkdtempSync(join(realpathSync(tools), "release-"));
   try {
     await bundle(commit, sources);
     const packed = join(sources, "packed");
