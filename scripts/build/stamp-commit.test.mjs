@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { commitOf, withCommitStamp } from "./stamp-commit.mjs";
 
 it("commitOf() is the checkout's commit, and empty outside a checkout", () => {
-  expect(commitOf(new URL(".", import.meta.url).pathname)).toMatch(/^[0-9a-f]{40}$/);
+  expect(commitOf(fileURLToPath(new URL(".", import.meta.url)))).toMatch(/^[0-9a-f]{40}$/);
   expect(commitOf(tmpdir())).toBe("");
 });
 

@@ -2,6 +2,7 @@
 /** A cluster with real containers, three apps and two incidents, in a network of its own. */
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { fileURLToPath } from "node:url";
 import { writeShellRoot } from "../../packages/node/dist/agent/runtime/oci/testing/shell-image.js";
 import { LocalCluster } from "../../test/dist/support/local-cluster.js";
 import { Machine } from "../../test/dist/support/machines.js";
@@ -113,7 +114,7 @@ export class DemoCluster {
 
   /** @param {string} user @param {string} words */
   #kubectl(user, words) {
-    const kubectl = new URL("../../.tools/kubectl", import.meta.url).pathname;
+    const kubectl = fileURLToPath(new URL("../../.tools/kubectl", import.meta.url));
     return this.shell(`'${kubectl}' --as=${user} --as-group=system:masters ${words}`);
   }
 }

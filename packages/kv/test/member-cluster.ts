@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { type Clock, type Logger, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
@@ -101,7 +102,9 @@ export async function eventually<T>(
 }
 
 /** The program as users run it; needs the build. */
-export const SAGONG_BINARY: string = new URL("../../cli/bin/sagong.mjs", import.meta.url).pathname;
+export const SAGONG_BINARY: string = fileURLToPath(
+  new URL("../../cli/bin/sagong.mjs", import.meta.url),
+);
 
 export interface Daemon {
   readonly child: ChildProcess;
