@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The system tests that do not fit into CI's 25 minutes, slowest first. `npm run verify -- journeys`
+ * The system tests that do not fit into CI's 35 minutes, slowest first. `npm run verify -- journeys`
  * runs them. The store's safety checks, old data and compatibility never belong here.
  * @type {string[]}
  */
