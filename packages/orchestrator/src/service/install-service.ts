@@ -45,7 +45,7 @@ export async function installService(
   }
   if (existsSync(path)) {
     throw new ClusterError(
-      `Cannot create ${path}: it exists already; edit it, or run \`sagong uninstall\` first`,
+      `Cannot create ${path}: it exists already; edit it, or run \`sagong uninstall\` first, which deletes this machine's data and volumes`,
     );
   }
   await run("systemctl", ["--version"]).catch((cause: unknown) => {

@@ -9,6 +9,7 @@ import {
 import type { Node, Secret } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
+import { quoteIfNeeded } from "@sagong/base";
 import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.js";
 import type { PlannedObject } from "./plan-stages.js";
 import { configId } from "./release-content.js";
@@ -113,7 +114,7 @@ export function folderWarnings(
   return [...new Set(lacking.map(valueFor))].map((allowed) => {
     const group = lacking.filter((node) => valueFor(node) === allowed);
     const names = group.map(({ metadata }) => metadata.name).join(" ");
-    return `Warning: backups fail until you create ${folders.join(", ")} on these nodes, and allow it: kubectl annotate nodes ${names} --overwrite ${BACKUP_FOLDERS}=${allowed}`;
+    return `Warning: backups fail until you create ${folders.join(", ")} on these nodes, and allow it: kubectl annotate nodes ${names} --overwrite ${BACKUP_FOLDERS}=${quoteIfNeeded(allowed)}`;
   });
 }
 

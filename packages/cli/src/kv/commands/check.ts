@@ -1,6 +1,6 @@
 /** `sagong kv check …`: tests whether a cluster can handle a load, with etcdctl's criteria. */
 import { setMaxListeners } from "node:events";
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, quoteIfNeeded } from "@sagong/base";
 import { DefragmentRequest, MaintenanceService, type EtcdClient } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { residentMemory } from "../check/resident-memory.js";
@@ -188,7 +188,7 @@ async function measure(
   const client = await session.client();
   const { kvs } = await client.range({ ...keys, limit: 1 }, session.callOptions);
   if (kvs.length > 0) {
-    const how = `Delete with 'sagong kv del --prefix ${prefix}' first`;
+    const how = `Delete with 'sagong kv del --prefix ${quoteIfNeeded(prefix)}' first`;
     const message = `prefix ${JSON.stringify(prefix)} has keys. ${how}`;
     throw new KvError(KV_EXIT.invalidInput, message);
   }

@@ -5,6 +5,7 @@
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { quoteIfNeeded } from "@sagong/base";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import type { RequestLimit } from "@sagong/client/controller";
 import { summarizeOutput } from "./output-tail.js";
@@ -61,7 +62,7 @@ export class ClaimRepository {
     const { kind, text } = settings.repository;
     if (kind === "folder" && !allowedFolders.includes(text))
       throw new Error(
-        `the folder ${text} is not allowed for backups: an administrator allows it with kubectl annotate node ${nodeName} --overwrite ${BACKUP_FOLDERS}=${[...allowedFolders, text].join(",")}`,
+        `the folder ${text} is not allowed for backups: an administrator allows it with kubectl annotate node ${nodeName} --overwrite ${BACKUP_FOLDERS}=${quoteIfNeeded([...allowedFolders, text].join(","))}`,
       );
     if (kind === "folder" && !statSync(text, { throwIfNoEntry: false })?.isDirectory())
       throw new Error(`the folder ${text} does not exist on ${nodeName}`);
