@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BUILT_MODULES, builtCodePlugin } from "./scripts/test/built-code.mjs";
 import { JOURNEYS } from "./scripts/test/journeys.mjs";
@@ -39,11 +40,7 @@ const unitSettings = {
   testTimeout: 30_000,
   hookTimeout: 30_000,
   expect: { poll: { timeout: 20_000 } },
-  setupFiles: [
-    "test/support/patient-waits.ts",
-    "test/support/seeded-properties.ts",
-    "test/support/trap-dropped-fields.ts",
-  ],
+  setupFiles: ["test/support/unit-setup.ts"],
 };
 
 const hasOwnNetworks = canIsolateWorkers();
@@ -80,8 +77,8 @@ export default defineConfig({
           // test/package/docs.test.ts runs these two examples, as part of the pages on operators.
           exclude: [...besideSource(".long.test"), "examples/{site,secret-copy}/**"],
           ...unitSettings,
-          // One more than CI has processors, because many tests wait for processes.
-          maxWorkers: 3,
+          // Each worker loads and compiles most of the product, so more of them cost CPU time.
+          maxWorkers: availableParallelism() > 2 ? 3 : 2,
         },
       },
       {

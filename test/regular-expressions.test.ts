@@ -43,12 +43,15 @@ it("finds a slow expression in each file that is excused", () => {
 });
 
 function findSlowExpressions(file: string) {
+  const text = readFileSync(new URL(file, packages), "utf8");
+  // Parsing is slow, and most files have no slash that could start an expression with a repetition.
+  if (!/[\s([{!.]\/(?![/*]).*[*+{].*\//.test(text)) return [];
   const expressions: RegExp[] = [];
   new Visitor({
     Literal: ({ value }) => {
       if (value instanceof RegExp) expressions.push(value);
     },
-  }).visit(parseAst(readFileSync(new URL(file, packages), "utf8"), { lang: "ts" }));
+  }).visit(parseAst(text, { lang: "ts" }));
   return expressions.flatMap((expression) =>
     analyse(expression).reports.map(({ exponential }) => ({
       file,

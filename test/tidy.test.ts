@@ -21,7 +21,12 @@ const tracked = execFileSync("git", ["ls-files", "--cached", "--others", "--excl
   .split("\n")
   .filter((path) => path !== "" && existsSync(join(root, path)));
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8");
+const texts = new Map<string, string>();
+function read(path: string): string {
+  const text = texts.get(path) ?? readFileSync(join(root, path), "utf8");
+  texts.set(path, text);
+  return text;
+}
 /** Fields of a package.json that the rules read. npm defines them. */
 interface Manifest {
   readonly version?: string;

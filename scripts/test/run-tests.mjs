@@ -8,7 +8,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +23,7 @@ import { linkStandardPrograms } from "./standard-programs.mjs";
 /**
  * @typedef {object} Suite
  * @property {readonly string[]} words vitest's arguments
- * @property {boolean} [isQuiet] whether vitest prints only failures
+ * @property {boolean} [isQuiet] whether vitest prints only progress and failures
  * @property {boolean} [hasOnlyStandardPrograms]
  * @property {string} [title] printed before the run
  * @property {string | undefined} [notRun] printed in the report
@@ -64,7 +63,7 @@ export function selectSuite(words, isLong) {
 /** Runs each test once. @param {Suite} suite @returns {Promise<Run>} */
 export async function runTests(suite) {
   // Tests start the bundled program, as users do. Its processes start in half the time.
-  await bundleProgram();
+  await bundleProgram({ isQuick: suite === QUICK_TESTS });
   shareCpuEqually();
   if (suite.title !== undefined) console.log(suite.title);
   const { seed = process.env["TEST_SEED"] ?? "1", notRun } = suite;
@@ -80,7 +79,8 @@ export async function runTests(suite) {
   const report = formatReport(files, { seconds, notRun, seed, logs });
   console.log(report);
   addToTotals(process.env["TEST_TOTALS"], files);
-  if (hasPassed) rmSync(folder, { recursive: true, force: true });
+  const { removeTreeSync } = await import("@sagong/base/real"); // Exists only after the build.
+  if (hasPassed) removeTreeSync(folder);
   else writeFileSync(`${logs}/report.txt`, `${report}\n`);
   return { hasPassed, files, seed, logs };
 }
@@ -118,8 +118,15 @@ async function runVitest({ words, seed, isQuiet, hasOnlyStandardPrograms }, fold
   const args = [
     `${root}node_modules/vitest/vitest.mjs`,
     "run",
-    ...(isQuiet ? ["--reporter=minimal", "--silent=passed-only"] : ["--reporter=default"]),
+    ...(isQuiet
+      ? [
+          "--reporter=minimal",
+          "--silent=passed-only",
+          `--reporter=${root}scripts/test/progress-reporter.mjs`,
+        ]
+      : ["--reporter=default"]),
     `--reporter=${root}scripts/test/result-reporter.mjs`,
+    ...(process.stdout.isTTY ? [] : ["--no-color"]),
     ...words,
   ];
   const child = spawn(process.execPath, args, { cwd: root, env, stdio: "inherit" });

@@ -12,6 +12,7 @@ const SLOWEST = [
   "test/package/package.test.ts",
   "test/store/chaos-network.test.ts",
   "test/package/upgrade.test.ts",
+  "test/package/readme.test.ts",
   "test/store/members.test.ts",
   "test/kubernetes/kubectl.test.ts",
   "test/store/chaos.test.ts",
@@ -47,8 +48,19 @@ export class SlowestFirst extends BaseSequencer {
       const rank = SLOWEST.indexOf(path);
       return rank === -1 ? SLOWEST.length : rank;
     };
-    return (await super.sort(files)).toSorted(
-      (one, other) => projectOf(one) - projectOf(other) || rankOf(one) - rankOf(other),
-    );
+    const ranked = (await super.sort(files)).map((file) => ({
+      file,
+      rank: rankOf(file),
+      // Neighbouring unit tests run the same code. V8 would drop it between them, and compile it again.
+      place: file.project.name === "unit" ? file.moduleId : "",
+    }));
+    return ranked
+      .toSorted(
+        (one, other) =>
+          projectOf(one.file) - projectOf(other.file) ||
+          one.rank - other.rank ||
+          one.place.localeCompare(other.place, "en"),
+      )
+      .map(({ file }) => file);
   }
 }

@@ -15,7 +15,10 @@ const UNQUOTED: readonly (readonly [RegExp, string])[] = [
   [/(?<!\$)\?|\[[^\s[]|[=:][^\s=:*]*\*/, "quote the word: zsh takes it for a pattern of files"],
   [/\s=[^\s~]/, "quote the word: zsh takes =name for the path of a program"],
   [/\$\{?(?:PWD|HOME|KUBECONFIG)\b|\$\(pwd/, "quote the path: it can have spaces"],
-  [/^ *\$\w+ |\bfor \w+ in \$\w/, "use a function or a list: zsh does not split variables into words"],
+  [
+    /^ *\$\w+ |\bfor \w+ in \$\w/,
+    "use a function or a list: zsh does not split variables into words",
+  ],
 ];
 
 /** Returns each line that has a problem, with the remedy. */

@@ -7,12 +7,9 @@ import { vi } from "vitest";
 const LIMIT_MS = 20_000;
 const { waitFor } = vi;
 
-// Files in the same worker share `vi`, so it must be wrapped only once.
-if (waitFor.name !== "waitPatiently") {
-  vi.waitFor = function waitPatiently(callback, options) {
-    return waitFor(
-      callback,
-      typeof options === "number" ? options : { timeout: LIMIT_MS, ...options },
-    );
-  };
-}
+vi.waitFor = function waitPatiently(callback, options) {
+  return waitFor(
+    callback,
+    typeof options === "number" ? options : { timeout: LIMIT_MS, ...options },
+  );
+};

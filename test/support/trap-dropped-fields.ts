@@ -19,24 +19,26 @@ const TRAP = new Proxy(
   },
 );
 
-beforeAll(() => {
-  const { prototype } = SharedObjects;
-  const share = Reflect.get(prototype, "share");
-  prototype.share = function (object, previous, count) {
-    isSharing = true;
-    const shared = share.bind(this)(object, previous, count);
-    isSharing = false;
-    setTraps(shared);
-    return shared;
-  };
-  return () => void (prototype.share = share);
-});
+export function trapDroppedFields(): void {
+  beforeAll(() => {
+    const { prototype } = SharedObjects;
+    const share = Reflect.get(prototype, "share");
+    prototype.share = function (object, previous, count) {
+      isSharing = true;
+      const shared = share.bind(this)(object, previous, count);
+      isSharing = false;
+      setTraps(shared);
+      return shared;
+    };
+    return () => void (prototype.share = share);
+  });
 
-afterEach(() => {
-  const found = [...reads];
-  reads.clear();
-  if (found.length > 0) expect.fail(found.join("\n"));
-});
+  afterEach(() => {
+    const found = [...reads];
+    reads.clear();
+    if (found.length > 0) expect.fail(found.join("\n"));
+  });
+}
 
 function setTraps(part: unknown): void {
   if (typeof part !== "object" || part === null) return;

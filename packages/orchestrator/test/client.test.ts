@@ -131,9 +131,12 @@ describe("connectCluster()", () => {
 
   it("resource() works with kinds that have no typed property", async () => {
     const type = { apiVersion: "v1", kind: "Endpoints", plural: "endpoints" };
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const endpoints = client.resource<KubeObject>(type);
     await endpoints.create({ metadata: { name: "a" } });
     expect((await endpoints.get("a")).kind).toBe("Endpoints");
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining("deprecated"), "KubernetesWarning");
+    warn.mockRestore();
   });
 
   it("says which kubeconfig it cannot use", () => {

@@ -2,9 +2,10 @@
  * A user in another project who installs and runs `sagong`. The empty project folder has its own
  * home and temporary folder, so that all files outside of the project are detected.
  */
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTreeSync } from "@sagong/base/real";
 import type { SagongProgram } from "../../support/local-cluster.js";
 import { type Outcome, run } from "../../support/tools.js";
 
@@ -61,6 +62,6 @@ export class FreshInstall {
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    removeTreeSync(this.#folder);
   }
 }

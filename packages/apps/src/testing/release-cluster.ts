@@ -46,7 +46,7 @@ export interface SessionOptions {
 }
 
 const LONG_AGO = "2020-01-01T00:00:00Z";
-const POLL_MS = { longest: 250, shortened: 2 };
+const POLL_MS = { longest: 250, shortened: 10 };
 
 /** `bindsVolumes` adds the controller of claims and volumes. */
 export async function openReleaseCluster({

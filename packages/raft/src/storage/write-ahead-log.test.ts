@@ -161,7 +161,7 @@ describe("WriteAheadLog with large batches", () => {
     index,
     term: 3,
     kind: "normal",
-    data: Uint8Array.from({ length }, (_, i) => (i * 7 + index) & 0xff),
+    data: new Uint8Array(length).map((_, i) => (i * 7 + index) & 0xff),
   });
 
   it("writes the same bytes as the generated codec, and reads them back", async () => {
