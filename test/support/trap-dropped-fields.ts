@@ -1,4 +1,4 @@
-/** Fails a test in which a component reads a field that its informer drops (docs/decisions/0037). */
+/** Fails a test in which a component reads a field that its informer drops (docs/design/control-loops.md). */
 import { refuseWrite, SharedObjects } from "@sagong/client/informer";
 import { afterEach, beforeAll, expect } from "vitest";
 

@@ -1,7 +1,7 @@
 /**
  * Limits the decoded objects of one resource, because V8's pauses grow with the number of objects
  * in the heap. The other objects are packed: their JSON is in an arena, and the heap has only the
- * values that selectors compare. See decision 0036.
+ * values that selectors compare. See docs/design/api-server.md.
  */
 import type { KubeObject } from "@sagong/api";
 import { escapeHtmlCharacters, SharedParts, writeJson } from "@sagong/api/codec";

@@ -1,5 +1,5 @@
 /**
- * Marks the parts of a cached object that lack fields (docs/decisions/0037). The mark is an own
+ * Marks the parts of a cached object that lack fields (docs/design/control-loops.md). The mark is an own
  * field, so copies of the part have it, too. Pure.
  *
  * TR1 No client sends an object or a patch that contains a marked part.

@@ -1,7 +1,7 @@
 /**
  * Reads the pages and blocks that the caches lack. The store's code is synchronous. So a caller first
  * makes a dry run of its look-ups, and waits until other threads have fetched what was missing
- * (docs/decisions/0034).
+ * (docs/design/storage.md).
  *
  *     dry run ─▶ missing pieces ─▶ fetch ─▶ dry run again ─▶ … ─▶ the real work takes the pieces
  *

@@ -1,5 +1,5 @@
 /**
- * Long work on immutable data, which any thread can do (docs/decisions/0035). A job is plain data. Its
+ * Long work on immutable data, which any thread can do (docs/design/storage.md). A job is plain data. Its
  * steps touch no file: they ask their caller for input, and hand over their output.
  *
  * J1 the same job always yields the same steps. So it can begin again on another thread.

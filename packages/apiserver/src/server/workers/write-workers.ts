@@ -1,5 +1,5 @@
 /**
- * Passes writes of workloads to worker threads (docs/decisions/0038). The main thread keeps
+ * Passes writes of workloads to worker threads (docs/design/api-server.md). The main thread keeps
  * connections, authentication, fairness, authorization, metrics and the watch cache.
  *
  * W1 A write stays on the main thread if a webhook, a policy, a quota or the audit log may apply.
