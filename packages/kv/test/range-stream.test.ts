@@ -87,6 +87,9 @@ describe("RangeStream", () => {
   });
 
   it("lets a compaction finish while the client does not read, and fails afterwards", async () => {
+    // The answer must exceed the stream's window, or the server could finish before the compaction.
+    for (let i = 0; i < 16; i++)
+      await client.put({ key: encodeUtf8(`k-large-${i}`), value: new Uint8Array(1_000_000) });
     const stream = client.rangeStream(ALL)[Symbol.asyncIterator]();
     await stream.next();
     const { header } = await client.put({ key: encodeUtf8("k0") });

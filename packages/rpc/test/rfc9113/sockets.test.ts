@@ -26,7 +26,7 @@ describe("a server's socket", () => {
     socket.on("data", (bytes: Buffer) => {
       frames.push(...cutter.split(bytes).map(({ frame }) => frame));
     });
-    await once(socket, "close");
+    await new Promise((resolve) => socket.on("close", resolve)); // once() would reject on EPIPE.
     return frames;
   };
   const openSocket = (): Socket => {
@@ -49,8 +49,8 @@ describe("a server's socket", () => {
     socket.write(data(0));
     const frames = framesOf(socket);
     const more = setInterval(() => socket.write(new Uint8Array(10_000)), 1);
+    socket.on("close", () => clearInterval(more));
     expect((await frames).at(-1)?.type).toBe(Type.goaway);
-    clearInterval(more);
   });
 
   it("sends GOAWAY without an error before a graceful close", async () => {
