@@ -1,6 +1,7 @@
 /** Machines with `--service` and `--firewall`, under systemd 247, 252 and 257. The steps build on each other. */
 import { inspectNode, writeArchive } from "@sagong/orchestrator/archive";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findArchiveNode } from "../support/archive-node.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { retryUntil } from "../support/until.js";
 import { hasSites, openSite, type Site } from "./support/site.js";
@@ -64,7 +65,7 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
   beforeAll(async () => {
     site = await openSite({ names: ["a", "b", "c", "worker"], versions: { b: 11, c: 13 } });
     all = Object.values(site.servers);
-    const node = inspectNode(process.execPath);
+    const node = inspectNode(findArchiveNode());
     await writeArchive({ node, program: BUNDLE, folder: site.project, isQuick: true });
     for (const { name } of all)
       await site.laptop.runOrThrow(

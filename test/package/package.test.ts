@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findArchiveNode } from "../support/archive-node.js";
 import { checkDependencies } from "./support/artifact-checks.js";
 import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
@@ -131,9 +132,13 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
     const machine = new BareRoot(join(folder, "bare"));
     const out = join(machine.folder, "release");
     const script = join(root, "scripts/build/release.mjs");
-    const made = await run(process.execPath, [script, "--no-build", "--out", out], {
-      timeoutMs: PACK_LIMIT_MS,
-    });
+    const made = await run(
+      process.execPath,
+      [script, "--no-build", "--node", findArchiveNode(), "--out", out],
+      {
+        timeoutMs: PACK_LIMIT_MS,
+      },
+    );
     expect(made).toMatchObject({ code: 0, stderr: "" });
     expect(readdirSync(out).toSorted()).toEqual([
       "SHA256SUMS",

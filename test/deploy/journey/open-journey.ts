@@ -1,7 +1,7 @@
 /** Boots the machines of the journey, and prepares the laptop. Installs nothing on the servers. */
 import { dirname } from "node:path";
 import type { DebianVersion } from "../support/bare-debian.js";
-import { openSite, SAGONG } from "../support/site.js";
+import { laptopProgram, openSite } from "../support/site.js";
 import { type Authority, startAuthority } from "./authority.js";
 import { DOMAIN, type Journey } from "./journey.js";
 import { startWitnesses } from "./witnesses.js";
@@ -42,7 +42,7 @@ export async function openJourney(
       ...records,
       site,
       folder,
-      program: SAGONG,
+      program: laptopProgram(),
       servers: [a, b, c],
       rootFile,
       acmeFlags,

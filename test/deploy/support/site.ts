@@ -6,6 +6,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
+import { findArchiveNode } from "../../support/archive-node.js";
 import { hasMachines, Machine } from "../../support/machines.js";
 import { repositoryRoot } from "../../support/repository-root.js";
 import type { Outcome, RunOptions } from "../../support/tools.js";
@@ -40,8 +41,9 @@ export interface Site<Name extends string> {
   close(): Promise<void>;
 }
 
-export const SAGONG: readonly string[] = [
-  process.execPath,
+/** `sagong deploy` sends its own Node to the servers. */
+export const laptopProgram = (): readonly string[] => [
+  findArchiveNode(),
   `${repositoryRoot()}/packages/cli/bin/sagong.mjs`,
 ];
 const COMMAND_MS = 900_000;
@@ -100,7 +102,7 @@ export async function openSite<Name extends string>({
     env,
     // Entering the laptop changes the working folder.
     sagong: (words, { cwd = project, ...options } = {}) =>
-      laptop.run(["env", `--chdir=${cwd}`, ...SAGONG, ...words], {
+      laptop.run(["env", `--chdir=${cwd}`, ...laptopProgram(), ...words], {
         timeoutMs: COMMAND_MS,
         ...options,
         env: { ...env, ...options.env },

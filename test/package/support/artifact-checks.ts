@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
+import { findArchiveNode } from "../../support/archive-node.js";
 import { LocalCluster, type SagongProgram } from "../../support/local-cluster.js";
 import { runMainJob, startOnFreePorts } from "../../support/main-job.js";
 import { repositoryRoot } from "../../support/repository-root.js";
@@ -81,7 +82,10 @@ export function checkDependencies(folder: string, sbom: string, which: "all" | "
 
 async function buildRelease(cwd: string, out: string, settings: string): Promise<void> {
   await clone(cwd);
-  await runOrThrow(["sh", "-c", `${settings}; npm run release -- --out "$0"`, out], { cwd });
+  await runOrThrow(
+    ["sh", "-c", `${settings}; npm run release -- --out "$0" --node "$1"`, out, findArchiveNode()],
+    { cwd },
+  );
   const { SHA256SUMS: _, ...sums } = sumFiles(out);
   const checked = await runOrThrow(["sha256sum", "--check", "SHA256SUMS"], { cwd: out });
   assert.deepEqual(checked.match(/^[^:\n]+/gm)?.toSorted(), Object.keys(sums));

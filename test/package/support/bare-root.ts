@@ -2,6 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
+import { findArchiveNode } from "../../support/archive-node.js";
 import { copyPrograms } from "../../support/debian-images.js";
 import { type Outcome, run } from "../../support/tools.js";
 
@@ -21,8 +22,9 @@ export class BareRoot {
   constructor(folder: string) {
     this.folder = folder;
     writeShellRoot(folder);
-    copyPrograms(folder, [process.execPath]);
-    rmSync(join(folder, process.execPath));
+    const node = findArchiveNode();
+    copyPrograms(folder, [node]);
+    rmSync(join(folder, node));
     for (const name of ["dev", "proc", "root"]) mkdirSync(join(folder, name), { recursive: true });
     writeFileSync(join(folder, "etc/hosts"), "127.0.0.1 localhost\n");
   }

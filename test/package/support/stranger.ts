@@ -56,9 +56,11 @@ export class FreshInstall {
     });
   }
 
-  /** All files in the home and temporary folders. */
+  /** All files in the home and temporary folders, except the cache that npm keeps since Node 22. */
   leftovers(): readonly string[] {
-    return [this.#env.HOME, this.#env.TMPDIR].flatMap((folder) => readdirSync(folder));
+    return [this.#env.HOME, this.#env.TMPDIR]
+      .flatMap((folder) => readdirSync(folder))
+      .filter((name) => name !== "node-compile-cache");
   }
 
   remove(): void {

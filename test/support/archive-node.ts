@@ -1,0 +1,21 @@
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { errorText } from "@sagong/base";
+import { inspectNode } from "@sagong/orchestrator/archive";
+
+/**
+ * Returns a Node that may go into an archive: this one, or the first such Node on the PATH. The
+ * builds of conda-forge need libraries that a bare machine lacks.
+ */
+export function findArchiveNode(): string {
+  const others = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "node"));
+  const refusals: string[] = [];
+  for (const path of [process.execPath, ...others.filter((one) => existsSync(one))]) {
+    try {
+      return inspectNode(path).path;
+    } catch (error) {
+      refusals.push(errorText(error));
+    }
+  }
+  throw new Error(refusals.join("\n"));
+}
