@@ -8,6 +8,11 @@ import { JOURNEYS } from "./journeys.mjs";
 /** The files that take longest, slowest first. A fresh clone has no times of an earlier run. */
 const SLOWEST = [
   ...JOURNEYS,
+  // These files start many processes, which costs less while a worker's memory is small.
+  "packages/cli/src/images/service-builds.test.ts",
+  "scripts/verify/release/release.test.mjs",
+  "packages/node/test/agent.test.ts",
+  "packages/kv/test/stored-index.test.ts",
   "test/main-job.test.ts",
   "test/package/package.test.ts",
   "test/store/chaos-network.test.ts",
