@@ -137,7 +137,7 @@ function reportDetached(
   const state = answer.isReady ? (answer.shortfall ?? "The app is ready") : "The app has failed";
   const advice = answer.isReady
     ? "To stop it: sagong dev down"
-    : "To see more: sagong dev ps -a, sagong dev logs. To stop it: sagong dev down";
+    : `To see more: sagong why -n ${place.namespace}, sagong dev logs. To stop it: sagong dev down`;
   if (place.namespace !== FIRST_NAMESPACE)
     progress.say(`For kubectl: KUBECONFIG=${writeProjectKubeconfig(place)}`);
   progress.say(`${state}. ${rewriteCommandHints(advice, io.env)}`);

@@ -12,7 +12,8 @@ import { anonymousVolumesRoot } from "../anonymous-volumes.js";
 import type { ProjectLocation } from "../projects/project-process.js";
 import { knownFolder, reasonToKeep, setMembership } from "../projects/project-volumes.js";
 
-const NOT_DECLARED = "it is external, or no service of the active profiles has it";
+const NOT_DECLARED =
+  "no active service has it as its own. To delete it, give it to a service again, and repeat this command";
 
 /** Deletes the named volumes. Reports each one that is kept, and says why. */
 export async function removeVolumes(

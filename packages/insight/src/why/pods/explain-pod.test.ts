@@ -302,7 +302,7 @@ describe("explainPod()", () => {
         `cannot start its container: the image ${image} cannot be pulled: its registry cannot be reached`,
       );
       const isHere = /^(localhost|127)/.test(image);
-      expect(help[0]).toContain(isHere ? "sagong registry" : "DNS and network");
+      expect(help[0]).toContain(isHere ? "sagong registry --listen " : "DNS and network");
       expect(help[1]).toContain("sagong image load");
     },
   );

@@ -3,6 +3,7 @@
  * request. Pure.
  */
 import { MESSAGE_PARTS } from "@sagong/api";
+import { quoteIfNeeded } from "@sagong/base";
 
 /**
  * Messages about unreachable registries from Node.js, from container runtimes (written in Go), and
@@ -18,7 +19,7 @@ const UNANSWERED = new RegExp(
   ].join("|"),
   "i",
 );
-const ON_THIS_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?\//;
+const ON_THIS_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?(?=\/)/;
 
 export function isRegistryUnreachable(message: string): boolean {
   return UNANSWERED.test(message);
@@ -30,9 +31,14 @@ export function imageHelp(image: string, message: string, isForeign: boolean): r
       "correct the image's name and tag; for a private registry, name a secret in spec.imagePullSecrets",
     ];
   }
+  const [address] = ON_THIS_MACHINE.exec(image) ?? [];
+  const listen =
+    address && /:\d+$/.test(address)
+      ? ` --listen ${quoteIfNeeded(address.replace("localhost", "127.0.0.1"))}`
+      : "";
   const reach =
-    !isForeign && ON_THIS_MACHINE.test(image)
-      ? "start the registry on this machine (sagong registry), or correct its address in the image's name"
+    !isForeign && address
+      ? `start the registry on this machine (sagong registry${listen}), or correct its address in the image's name`
       : "check the registry's address in the image's name, and the machine's DNS and network";
   return isForeign ? [reach] : [reach, "or load the image from a file: sagong image load"];
 }
