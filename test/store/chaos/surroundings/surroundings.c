@@ -327,6 +327,17 @@ int ftruncate64(int fd, off64_t length) {
   return result;
 }
 
+/* Some builds of libuv, such as conda-forge's, call these names. */
+ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at) {
+  return pwrite64(fd, bytes, length, at);
+}
+
+ssize_t pwritev(int fd, const struct iovec *parts, int part_count, off_t at) {
+  return pwritev64(fd, parts, part_count, at);
+}
+
+int ftruncate(int fd, off_t length) { return ftruncate64(fd, length); }
+
 /* ---- syncs ---- */
 
 /* 1: the call was answered here. */
