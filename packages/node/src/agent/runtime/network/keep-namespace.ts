@@ -1,7 +1,7 @@
 /** Keeps namespaces alive without a process, by binding each one to a file (namespaces(7)). */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, statfsSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
@@ -62,8 +62,9 @@ export function isNamespace(path: string): boolean {
 export async function removeNamespace(path: string): Promise<void> {
   if (isNamespace(path)) await runTool("umount", ["--lazy", path]);
   try {
-    rmSync(path, { force: true });
+    unlinkSync(path); // On Node 26, the error of rmSync() lacks the code EBUSY.
   } catch (error) {
+    if (hasCode(error, "ENOENT")) return;
     if (!hasCode(error, "EBUSY")) throw error;
     const view = ["--mount", "--propagation", "private", "--"];
     await runTool("unshare", [...view, "/bin/sh", "-c", REMOVE_COVERED, path, dirname(path)]);
