@@ -8,12 +8,14 @@ export type { FinalState } from "./check/check-context.js";
 export { leaseBounds, type LeaseBounds } from "./check/lease-bounds.js";
 export { checkHashes, type MemberHash } from "./check/compare-members.js";
 export { sequenceOf } from "./check/store-sequence.js";
+export { checkNoFailures } from "./check/no-failures.js";
 // Traces, and the simulated world
 export type { TraceEvent, TraceRole } from "./trace/trace.js";
 export { simulate } from "./simulation/simulate.js";
 export { runSimulate } from "./simulation/run-simulate.js";
 // Load generators and faults
 export { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic/traffic-profile.js";
+export { type Conditions, describeConditions, drawConditions } from "./traffic/conditions.js";
 export { createTraffic } from "./traffic/simulated-traffic.js";
 export { Traffic, type TrafficSurges } from "./traffic/traffic.js";
 export type { FaultGroup } from "./faults/fault.js";

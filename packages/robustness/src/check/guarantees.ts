@@ -41,6 +41,13 @@ export const GUARANTEES = {
   "one-snapshot-suffices": "After a snapshot, a member catches up from the log of the same leader.",
   "progress-after-heal": "Once faults are over, the store works again within a bounded time.",
   "short-turns": "Large deletions, comparisons and revocations let other work in between.",
+  "no-election-without-fault": "Without a fault, the first leader stays, in all conditions.",
+  "no-failure-without-fault": "Without a fault, every request is answered, in all conditions.",
+  "catch-up-at-link-speed":
+    "A member catches up in about the time that its link needs for the data.",
+  "short-disk-waits": "Reads of the disk block a serving member for at most 50 ms at a time.",
+  "bounded-memory":
+    "Beyond its caches, a member keeps at most four times a request's data of what it has read.",
   "no-crash": "No member stops itself but for what was done to its disk.",
   // Raft (figure 3 of the paper)
   "raft-election-safety": "A term has at most one leader.",

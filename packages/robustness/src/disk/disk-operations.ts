@@ -10,6 +10,16 @@ import type { DiskDevice, DiskFaults } from "./disk-faults.js";
 /** The process that gets the disk's answers. It may be paused or dead. */
 export interface DiskProcess {
   enter(callback: () => void): void;
+  /** Called when the process waits for the disk on its main thread. */
+  block?(ms: number): void;
+  /** Called with the memory that a read of a file fills. */
+  onRead?(bytes: Uint8Array): void;
+}
+
+/** The times that a disk needs in addition to `DURATIONS`. */
+export interface DiskConditions {
+  readonly syncMs: number;
+  readonly readMs: number;
 }
 
 export interface DiskCall<T> {
@@ -52,16 +62,19 @@ export class DiskOperations {
   readonly #world: World;
   readonly #faults: DiskFaults;
   readonly #pace: Random;
+  readonly #conditions: DiskConditions | undefined;
   #underway = new Set<PendingOperation>();
 
   constructor(options: {
     readonly world: World;
     readonly faults: DiskFaults;
     readonly pace: Random;
+    readonly conditions: DiskConditions | undefined;
   }) {
     this.#world = options.world;
     this.#faults = options.faults;
     this.#pace = options.pace;
+    this.#conditions = options.conditions;
   }
 
   get underway(): number {
@@ -106,11 +119,18 @@ export class DiskOperations {
     const [minMs, maxMs] = takes;
     const ms = minMs + randomFraction(this.#pace) * (maxMs - minMs) + bytes / BYTES_PER_MS;
     const faults = this.#faults;
-    if (faults.slowsOnlyReads && takes !== DURATIONS.read) return ms;
+    const addedMs = this.#addedMs(takes);
+    if (faults.slowsOnlyReads && takes !== DURATIONS.read) return ms + addedMs;
     const slowedMs = ms * faults.slowdown;
     if (slowedMs > ms)
       faults.slowUntilMs = Math.max(faults.slowUntilMs, this.#world.nowMs + slowedMs);
-    return slowedMs;
+    return slowedMs + addedMs;
+  }
+
+  #addedMs(takes: Duration): number {
+    const { syncMs = 0, readMs = 0 } = this.#conditions ?? {};
+    if (takes === DURATIONS.read) return readMs;
+    return takes === DURATIONS.names || takes === DURATIONS.cachedWrite ? 0 : syncMs;
   }
 }
 

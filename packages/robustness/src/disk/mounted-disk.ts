@@ -44,6 +44,7 @@ export interface Mount {
   readonly log: FolderEntries<SimulatedFile>;
   readonly ballast: FolderEntries<SimulatedFile>;
   readonly noteWrite: (how: "done" | "failed") => void;
+  readonly noteRead: (bytes: Uint8Array, how: { readonly isBlocking: boolean }) => void;
   readonly takeMisdirection: () => boolean;
   readonly run: <T>(call: DiskCall<T>, device?: DiskDevice) => Promise<T>;
 }

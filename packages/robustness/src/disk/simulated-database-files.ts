@@ -18,6 +18,7 @@ interface DatabaseFilesContext {
   readonly faults: DiskFaults;
   readonly room: DiskCapacity;
   readonly random: Random;
+  readonly noteRead: (bytes: Uint8Array, how: { readonly isBlocking: boolean }) => void;
   readonly run: <T>(call: DiskCall<T>) => Promise<T>;
 }
 
@@ -112,15 +113,20 @@ class SimulatedDatabaseFile implements DatabaseFile {
   read(parts: readonly Uint8Array[], position: number): Promise<number> {
     const effect = (): number => {
       let done = 0;
-      for (const part of parts) done += this.readSync(part, position + done);
+      for (const part of parts) done += this.#read(part, position + done, { isBlocking: false });
       return done;
     };
     return this.#around.run({ takes: DURATIONS.read, bytes: totalByteLength(parts), effect });
   }
 
   readSync(bytes: Uint8Array, position: number): number {
-    const { area, faults } = this.#around;
+    return this.#read(bytes, position, { isBlocking: true });
+  }
+
+  #read(bytes: Uint8Array, position: number, how: { readonly isBlocking: boolean }): number {
+    const { area, faults, noteRead } = this.#around;
     if (faults.readErrors.has(area)) throw new SystemError("EIO", "read");
+    noteRead(bytes, how);
     return this.#file.readInto(bytes, position);
   }
 

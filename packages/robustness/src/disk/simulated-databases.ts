@@ -26,6 +26,7 @@ export interface DatabasesContext {
   readonly faults: DiskFaults;
   readonly room: DiskCapacity;
   readonly random: Random;
+  readonly noteRead: (bytes: Uint8Array, how: { readonly isBlocking: boolean }) => void;
   readonly run: <T>(call: DiskCall<T>) => Promise<T>;
 }
 

@@ -13,7 +13,12 @@ import { assert, type Random, randomBelow } from "@sagong/base";
 import type { BlockFileLimits } from "@sagong/kv/parts";
 import type { World } from "../world/world.js";
 import { type DiskArea, type DiskDevice, DiskFaults } from "./disk-faults.js";
-import { type DiskCall, DiskOperations, type DiskProcess } from "./disk-operations.js";
+import {
+  type DiskCall,
+  type DiskConditions,
+  DiskOperations,
+  type DiskProcess,
+} from "./disk-operations.js";
 import { DiskCapacity } from "./disk-room.js";
 import { FolderEntries } from "./folder-names.js";
 import { MountedDisk, STORE } from "./mounted-disk.js";
@@ -35,6 +40,8 @@ export interface SimulatedDiskOptions {
    * the same as in `LevelBackend`.
    */
   readonly blockFiles?: BlockFileLimits;
+  /** Default: a fast disk, whose blocking reads take no time. */
+  readonly conditions?: DiskConditions;
 }
 
 /** The content of a disk, to restore it later. */
@@ -59,11 +66,11 @@ export class SimulatedDisk {
   #writesAfterFailure = 0;
 
   constructor(options: SimulatedDiskOptions) {
-    const { world, name } = options;
+    const { world, name, conditions } = options;
     this.#options = options;
     this.#fate = world.chance(`disk fate ${name}`);
     const pace = world.chance(`disk pace ${name}`);
-    this.#operations = new DiskOperations({ world, faults: this.faults, pace });
+    this.#operations = new DiskOperations({ world, faults: this.faults, pace, conditions });
     this.#room = new DiskCapacity(this.faults, () => this.usedBytes);
   }
 
@@ -113,6 +120,12 @@ export class SimulatedDisk {
         else if (hasFailed) this.#writesAfterFailure++;
       },
       takeMisdirection: () => this.#takeMisdirection(),
+      noteRead: (bytes, { isBlocking }) => {
+        const { conditions } = this.#options;
+        if (!conditions) return;
+        process.onRead?.(bytes);
+        if (isBlocking) process.block?.(conditions.readMs);
+      },
       run,
     });
   }

@@ -1,9 +1,13 @@
 /** A cluster of members on simulated machines, in one network of one world. */
+import { type Random, randomBelow } from "@sagong/base";
 import type { StoreLimits } from "@sagong/kv/parts";
+import { STORE_LIMITS } from "@sagong/kv/testing";
 import type { LogStorage } from "@sagong/raft";
 import { MOSTLY_IN_FILES } from "../disk/block-places.js";
+import type { DiskConditions } from "../disk/disk-operations.js";
 import { SimulatedDisk } from "../disk/simulated-disk.js";
 import { Network } from "../network/network.js";
+import type { NetworkConditions } from "../network/uplink.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import { Machine } from "./machine.js";
 import type { MemberFlags, SimulatedCluster } from "./simulated-member.js";
@@ -13,6 +17,8 @@ export interface ClusterOptions {
   /** Number of members. */
   readonly members: number;
   readonly flags?: MemberFlags;
+  /** Default: a local network, fast disks, and tiny files and limits. */
+  readonly conditions?: ClusterConditions | undefined;
   /** Replaces some of the random limits. */
   readonly storeLimits?: Partial<StoreLimits>;
   /** Smaller blocks are stored in LevelDB, and larger ones in files. */
@@ -23,13 +29,25 @@ export interface ClusterOptions {
   readonly aroundLog?: (log: LogStorage, nodeId: bigint) => LogStorage;
 }
 
+type ClusterConditions = NetworkConditions & DiskConditions & { readonly valueBytes: number };
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
 /**
- * The buffer is small, so a short run fills it many times. Recovery after a crash then finds both
+ * With these sizes, a short run creates and removes many files. Recovery after a crash finds both
  * tables and LevelDB's log.
  */
-const DATABASE_BUFFER_BYTES = 64 * 1024;
-/** These limits are small too, so files are often created and removed. */
-const BLOCK_FILES = { unsyncedBytesMax: 8 * 1024, fileBytesMax: 16 * 1024 };
+const TINY_FILES = {
+  segmentBytes: 64 * KIB,
+  databaseBufferBytes: 64 * KIB,
+  blockFiles: { unsyncedBytesMax: 8 * KIB, fileBytesMax: 16 * KIB },
+};
+/** On a slow disk, the syncs of tiny files would take all the time. */
+const LARGER_FILES = {
+  segmentBytes: 4 * MIB,
+  databaseBufferBytes: MIB,
+  blockFiles: { unsyncedBytesMax: 4 * MIB, fileBytesMax: 4 * MIB },
+};
 
 export class Cluster implements SimulatedCluster {
   readonly world: SimulatedWorld;
@@ -38,8 +56,12 @@ export class Cluster implements SimulatedCluster {
 
   constructor(options: ClusterOptions) {
     const { world, members, flags = {}, blockBytesMin = MOSTLY_IN_FILES, aroundLog } = options;
+    const { conditions } = options;
+    const { segmentBytes, databaseBufferBytes, blockFiles } = conditions
+      ? LARGER_FILES
+      : TINY_FILES;
     this.world = world;
-    this.network = new Network(world);
+    this.network = new Network(world, conditions);
     const names = Array.from({ length: members }, (_, i) => `m${i + 1}`);
     this.members = names.map((name) => {
       const machine: Machine = new Machine({
@@ -50,11 +72,16 @@ export class Cluster implements SimulatedCluster {
         disk: new SimulatedDisk({
           world,
           name,
-          databaseBufferBytes: DATABASE_BUFFER_BYTES,
-          blockFiles: { ...BLOCK_FILES, blockBytesMin },
+          databaseBufferBytes,
+          blockFiles: { ...blockFiles, blockBytesMin },
+          ...(conditions && { conditions }),
         }),
         flags,
-        storeLimits: options.storeLimits,
+        segmentBytes,
+        storeLimits: {
+          ...(conditions && scaledLimits(world.chance(`scaled limits of ${name}`), conditions)),
+          ...options.storeLimits,
+        },
         hasDefaultDelays: options.hasDefaultDelays ?? false,
         ...(aroundLog ? { aroundLog: (log) => aroundLog(log, machine.nodeId) } : {}),
       });
@@ -77,4 +104,17 @@ export class Cluster implements SimulatedCluster {
     }
     return leader?.member;
   }
+}
+
+/** A real member's limits, with caches and slices that are small beside the run's data. */
+function scaledLimits(random: Random, { valueBytes }: ClusterConditions): StoreLimits {
+  return {
+    ...STORE_LIMITS,
+    indexCacheBytes: randomBelow(random, 256 * KIB),
+    directoryCacheBytes: 16 * KIB,
+    fetchedBytesMax: Math.max(MIB, 4 * valueBytes),
+    recentChangesMax: 200 + randomBelow(random, 2_000),
+    sliceKeys: 50 + randomBelow(random, 150),
+    verifiedAtStartBytes: randomBelow(random, 2) === 0 ? 0 : Infinity,
+  };
 }

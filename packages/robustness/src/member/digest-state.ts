@@ -12,6 +12,7 @@ import {
 } from "@sagong/kv/parts";
 import type { ServedState } from "../check/rebuilt-states.js";
 import { Digest } from "../trace/digest.js";
+import type { ReadMeter } from "./read-meter.js";
 import type { AppliedDigest } from "./simulated-member.js";
 import { keysOfLease } from "@sagong/kv/testing";
 
@@ -37,14 +38,17 @@ export function digestFullState(state: OpenState): AppliedDigest | undefined {
 /**
  * The in-memory state that the member serves requests from. Undefined while it is being replaced.
  */
-export function servedStateOf({ state, raft }: RunningMember): ServedState | undefined {
+export function servedStateOf(
+  { state, raft }: RunningMember,
+  reads: ReadMeter,
+): ServedState | undefined {
   if (!state.store.phase.is("idle") || state.refillable.isHeld) return undefined;
   return {
     // Each restart adds an empty entry. Empty entries are ignored, so that the states before and
     // after a restart have the same index.
     index: lastEntryWithData(raft.inspect().log, state.machine.appliedIndex),
     rebuilds: state.store.phase.generation,
-    digests: () => digestServedState(state),
+    digests: () => reads.unmetered(() => digestServedState(state)),
   };
 }
 

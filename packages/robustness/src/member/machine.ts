@@ -15,6 +15,7 @@ import { digestFullState, servedStateOf } from "./digest-state.js";
 import { MemberClock } from "./member-clock.js";
 import { memberConfig } from "./member-config.js";
 import { MemberProcess } from "./member-process.js";
+import type { ReadMeter } from "./read-meter.js";
 import type { AppliedDigest, Loss, MemberFlags, SimulatedMember } from "./simulated-member.js";
 
 export interface MachineOptions {
@@ -26,14 +27,13 @@ export interface MachineOptions {
   readonly disk: SimulatedDisk;
   readonly flags: MemberFlags;
   readonly storeLimits?: Partial<StoreLimits> | undefined;
+  readonly segmentBytes: number;
   readonly hasDefaultDelays?: boolean;
   readonly aroundLog?: (log: LogStorage) => LogStorage;
 }
 
 /** Grace period between SIGTERM and killing the member. */
 const STOP_MS = 10_000;
-/** Small, so that a short run creates and removes several segments. */
-const SEGMENT_BYTES = 64 * 1024;
 /**
  * Upper bound for the in-memory value cache. The cache size varies from less than one block to more
  * than most runs write. Values outside the cache are read from the database.
@@ -145,11 +145,10 @@ export class Machine implements SimulatedMember {
       },
       clock: this.clock,
       randomSeed: world.chance(`member ${name}`).nextUint32(),
-      segmentBytes: SEGMENT_BYTES,
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
       storeLimits: {
         ...randomLimits(world.chance(`limits of ${name}`)),
-        // A simulated blocking read takes no time, so only a limit of 0 makes the member read ahead.
+        // Without conditions a blocking read takes no time, so only 0 makes the member read ahead.
         blockedMsMax: randomBelow(world.chance(`reads of ${name}`), 4) === 0 ? 1 : 0,
         ...this.#options.storeLimits,
       },
@@ -282,14 +281,32 @@ export class Machine implements SimulatedMember {
 
   appliedDigest(): AppliedDigest | undefined {
     const state = this.#process?.composed?.state;
-    return state && digestFullState(state);
+    return state && this.reads?.unmetered(() => digestFullState(state));
+  }
+
+  get reads(): ReadMeter | undefined {
+    return this.#process?.reads;
+  }
+
+  /** The size of all versions that the member stores. */
+  get storedBytes(): number {
+    return this.#process?.composed?.state.store.log.bytes ?? 0;
+  }
+
+  /** The most that the member's caches may hold. */
+  get cacheBytes(): number {
+    const limits = this.#process?.composed?.state.store.limits;
+    if (!limits) return 0;
+    const { heldBytesMax, indexCacheBytes, directoryCacheBytes, fetchedBytesMax } = limits;
+    return heldBytesMax + indexCacheBytes + directoryCacheBytes + fetchedBytesMax;
   }
 
   /** Undefined if the member is not running, has failed, or has no intact state. */
   servedState(): ServedState | undefined {
     const process = this.#process;
     // A fatal error can interrupt the application of an entry.
-    return process?.composed && !process.fatal ? servedStateOf(process.composed) : undefined;
+    if (!process?.composed || process.fatal) return undefined;
+    return servedStateOf(process.composed, process.reads);
   }
 
   /** Behaves like the daemon after a fatal error: closes everything that it can, and exits. */

@@ -66,11 +66,12 @@ export class MemberClock {
 
   /** The clock for a process on this machine. */
   of(gate: ProcessGate): Clock {
+    // The world's time stands still within an event, but the process sees its blocking reads.
     return {
       wallMs: () => this.wallMs(),
-      monotonicMs: () => this.monotonicMs(),
+      monotonicMs: () => this.monotonicMs() + gate.blockedMs * this.#rate,
       schedule: (delayMs: number, callback: () => void): Timer =>
-        gate.after(Math.max(0, delayMs) / this.#rate, callback),
+        gate.after(gate.blockedMs + Math.max(0, delayMs) / this.#rate, callback),
     };
   }
 }

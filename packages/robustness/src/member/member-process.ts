@@ -30,6 +30,7 @@ import { ProcessGate } from "../world/process-gate.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import type { MemberClock } from "./member-clock.js";
 import { nodeOf } from "./member-config.js";
+import { ReadMeter } from "./read-meter.js";
 import { createSimulatedJobThread, type SimulatedJobThread } from "./simulated-job-thread.js";
 
 export interface MemberProcessOptions {
@@ -59,6 +60,7 @@ export const SLICE_MS = 2;
 
 export class MemberProcess {
   readonly gate: ProcessGate;
+  readonly reads: ReadMeter;
   readonly #options: MemberProcessOptions;
   readonly #host: Host;
   readonly #logger: Logger;
@@ -71,6 +73,7 @@ export class MemberProcess {
     const { world, network, name } = options;
     this.#options = options;
     this.gate = new ProcessGate(world);
+    this.reads = new ReadMeter(this.gate);
     this.#host = network.enter(name, this.gate);
     this.#logger = createLogger("info", (record) => {
       const { level, message, fields } = record;
@@ -107,7 +110,7 @@ export class MemberProcess {
     const logger = this.#logger;
     const connectPeer = ({ peerUrls: [url = ""] }: MemberIdentity): Channel =>
       this.#connect(nodeOf(url));
-    const disk = this.#options.disk.mount(this.gate);
+    const disk = this.#options.disk.mount(this.reads);
     // In an existing cluster, a member without data gets its identity from the other members, as in
     // the daemon.
     const isKnown = config.initialClusterState !== "existing" || (await hasIdentity(disk));
@@ -152,6 +155,7 @@ export class MemberProcess {
     });
     this.#composed = composed;
     this.#chargeVisitedKeys(composed);
+    this.reads.longestBlockedMs = 0; // Nobody waits for a member that is starting.
     if (this.#fatal) throw this.#fatal.error;
     this.#host.listen("peer", [transport.service, ...composed.parts.peerServices]);
     this.#host.listen("client", composed.parts.services);

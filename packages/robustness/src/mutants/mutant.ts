@@ -9,6 +9,7 @@ import type { ScheduledFault } from "../faults/fault.js";
 import type { MemberFlags } from "../member/simulated-member.js";
 import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
 import type { SpaceGuarantee } from "../simulation/simulate-space.js";
+import type { RunConditions } from "../simulation/simulation.js";
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 
 /** The guarantees of the checkers for histories and members, and those that a simulation checks itself. */
@@ -67,6 +68,8 @@ export interface MutantHints {
   readonly faults?: readonly string[];
   /** A fixed schedule instead of random faults, for mistakes that need a certain order. */
   readonly schedule?: readonly ScheduledFault[];
+  /** Default: "plain". */
+  readonly conditions?: RunConditions;
   readonly profile?: TrafficProfile;
   readonly flags?: MemberFlags;
   /** Smaller blocks are stored in LevelDB. Default: most blocks are in files. */

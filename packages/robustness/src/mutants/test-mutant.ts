@@ -71,6 +71,11 @@ const FIRST_SEED = 1;
  * more bugs than making runs longer.
  */
 const SAFETY_MS = 24_000;
+const DEFAULT_HINTS: MutantHints = {
+  safetyMs: SAFETY_MS,
+  blockBytesMin: MOSTLY_IN_FILES,
+  conditions: "plain",
+};
 /**
  * Number of seeds for which a surviving mutant's run is compared with a run of the unchanged code.
  */
@@ -81,7 +86,7 @@ export async function testMutant(mutant: Mutant, run: Run, limits: SearchLimits)
   const { simulation = "store" } = mutant;
   const request = {
     simulation,
-    options: { safetyMs: SAFETY_MS, blockBytesMin: MOSTLY_IN_FILES, ...options },
+    options: { ...DEFAULT_HINTS, ...options },
     budgetMs: limits.budgetMs,
   };
   const ask = (who: string | undefined, seeds: readonly number[]): Promise<readonly SeedRun[]> =>

@@ -12,6 +12,7 @@ import { RpcError, StatusCode } from "@sagong/rpc";
 import type { World } from "../world/world.js";
 import type { Link } from "./link.js";
 import type { Host, NetworkNode, Port } from "./network-node.js";
+import type { Flow } from "./uplink.js";
 
 /** The keepalive of our channel: it sends a PING after 10 s of silence, and gives up 5 s later. */
 const SILENCE_MS = 15_000;
@@ -43,6 +44,9 @@ export class Connection {
   readonly #world: World;
   /** The client's process; undefined for clients that do not simulate a process. */
   readonly #clientHost: Host | undefined;
+  /** The queues of both directions. Only connections between distant members have them. */
+  readonly #flowThere: Flow | undefined;
+  readonly #flowBack: Flow | undefined;
   #host: Host | undefined;
   #isClosedAtClient = false;
   #isClosedAtServer = false;
@@ -62,6 +66,9 @@ export class Connection {
     this.there = links.there;
     this.back = links.back;
     this.#clientHost = ends.client.host;
+    if (ends.port !== "peer") return;
+    this.#flowThere = ends.client.uplink?.openFlow();
+    this.#flowBack = ends.server.uplink?.openFlow();
   }
 
   get isUsable(): boolean {
@@ -102,7 +109,7 @@ export class Connection {
     const copies = fate.length > 1 && !loose.isRepeatable() ? fate.slice(0, 1) : fate;
     for (const { delayMs, isOrdered } of copies) {
       const arrive = (): void => this.#arriveAtServer(deliver);
-      if (isOrdered) this.#scheduleInOrder(there, delayMs, arrive);
+      if (isOrdered) this.#sendInOrder(there, { bytes, delayMs }, arrive);
       else this.#world.after(delayMs, arrive);
     }
   }
@@ -168,7 +175,17 @@ export class Connection {
       this.startSilenceTimer();
       return;
     }
-    this.#scheduleInOrder(link, link.delayMs(bytes), arrive);
+    this.#sendInOrder(link, { bytes, delayMs: link.delayMs(bytes) }, arrive);
+  }
+
+  #sendInOrder(
+    link: Link,
+    { bytes, delayMs }: { readonly bytes: number; readonly delayMs: number },
+    arrive: () => void,
+  ): void {
+    const flow = link === this.there ? this.#flowThere : this.#flowBack;
+    if (flow) flow(bytes, (travelMs) => this.#scheduleInOrder(link, delayMs + travelMs, arrive));
+    else this.#scheduleInOrder(link, delayMs, arrive);
   }
 
   #scheduleInOrder(link: Link, delayMs: number, arrive: () => void): void {

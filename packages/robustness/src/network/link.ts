@@ -16,7 +16,7 @@ export const GOOD_LINK: LinkState = {
   bytesPerSecond: undefined,
 };
 /** Linux retransmits a lost segment after 200 ms or more. */
-const RESEND_MS = 200;
+export const RESEND_MS = 200;
 /** A message that is overtaken is delayed by this many times its normal delay. */
 const OVERTAKEN_DELAYS = 4;
 /**

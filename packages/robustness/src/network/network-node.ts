@@ -2,6 +2,7 @@
 import type { AnyMethod, ServiceImplementation } from "@sagong/rpc";
 import type { ProcessGate } from "../world/process-gate.js";
 import type { Connection } from "./connection.js";
+import type { Uplink } from "./uplink.js";
 
 /** Like the daemon, a member listens on two ports: for clients, and for its peers. */
 export type Port = "client" | "peer";
@@ -85,4 +86,6 @@ export interface NetworkNode {
   isOff: boolean;
   /** The connections that the node has opened. */
   readonly outgoing: Set<Connection>;
+  /** The way to the other members. Undefined in a network without conditions. */
+  readonly uplink: Uplink | undefined;
 }

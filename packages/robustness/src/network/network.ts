@@ -15,18 +15,22 @@ import { GOOD_LINK, Link } from "./link.js";
 import { Host, type NetworkNode, type Port } from "./network-node.js";
 import { type MessageInterceptor, SimulatedChannel } from "./simulated-channel.js";
 import type { LinkState, SimulatedNetwork } from "./simulated-network.js";
+import { type NetworkConditions, Uplink } from "./uplink.js";
 
 const ALL = "*";
 
 export class Network implements SimulatedNetwork, MessageInterceptor {
   readonly #world: SimulatedWorld;
+  readonly #conditions: NetworkConditions | undefined;
   readonly #nodes = new Map<string, NetworkNode>();
   readonly #links = new Map<string, Link>();
   /** The requested cuts, as `from to`. */
   readonly #cuts = new Set<string>();
 
-  constructor(world: SimulatedWorld) {
+  /** Without `conditions`, the members are as close to each other as their clients. */
+  constructor(world: SimulatedWorld, conditions?: NetworkConditions) {
     this.#world = world;
+    this.#conditions = conditions;
   }
 
   // ── For faults ───────────────────────────────────────────────────────────────────────────────
@@ -163,7 +167,8 @@ export class Network implements SimulatedNetwork, MessageInterceptor {
   #node(name: string): NetworkNode {
     const known = this.#nodes.get(name);
     if (known) return known;
-    const node = { name, host: undefined, isOff: false, outgoing: new Set<Connection>() };
+    const uplink = this.#conditions && new Uplink(this.#world, name, this.#conditions);
+    const node = { name, host: undefined, isOff: false, outgoing: new Set<Connection>(), uplink };
     this.#nodes.set(name, node);
     return node;
   }

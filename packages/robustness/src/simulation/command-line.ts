@@ -1,5 +1,6 @@
 /** The flags of `npm run simulate`: parsing, validation and help. */
 import { parseArgs } from "node:util";
+import type { RunConditions } from "./simulation.js";
 
 export const HELP = `npm run simulate -- [flags]
 
@@ -11,6 +12,8 @@ with faults, and judges what its clients saw. The same seed is the same run, to 
   --minutes M            goes on with further seeds for M minutes of real time, instead of --seeds
   --members 1|2|3|5        of the cluster (by seed, mostly 3)
   --faults a,b,...       groups or names of faults, as --list-faults has them (all)
+  --conditions KIND      plain: a local network, fast disks and little data; drawn: delay, bandwidth,
+                         disks, values and watchers by seed; calm: drawn, without faults (by seed)
   --schedule FILE        the faults of one seed, instead of those that follow from it: JSON, as a run
                          that fails prints it
   --seconds S            simulated seconds with faults of each seed (240)
@@ -48,6 +51,7 @@ export interface SimulateFlags {
   readonly minutes: number | undefined;
   readonly members: 1 | 2 | 3 | 5 | undefined;
   readonly faults: readonly string[] | undefined;
+  readonly conditions: RunConditions | undefined;
   /** The path of a schedule file. */
   readonly schedule: string | undefined;
   readonly safetyMs: number;
@@ -74,6 +78,7 @@ export function readSimulateFlags(argv: readonly string[]): SimulateFlags {
       minutes: { type: "string" },
       members: { type: "string" },
       faults: { type: "string" },
+      conditions: { type: "string" },
       schedule: { type: "string" },
       seconds: { type: "string", default: `${SECONDS}` },
       workers: { type: "string" },
@@ -105,6 +110,7 @@ export function readSimulateFlags(argv: readonly string[]): SimulateFlags {
     minutes: optional("minutes", 0),
     members: parseMemberCount(values.members),
     faults: values.faults?.split(",").map((name) => name.trim()),
+    conditions: parseConditions(values.conditions),
     schedule: values.schedule,
     safetyMs: parseNumberFlag("seconds", values.seconds, SECONDS_MIN) * 1_000,
     workers:
@@ -127,6 +133,11 @@ function parseIntegerFlag(flag: string, text: string, least: number): number {
   const value = parseNumberFlag(flag, text, least);
   if (Number.isSafeInteger(value)) return value;
   throw new RangeError(`--${flag} is "${text}", expected a whole number`);
+}
+
+function parseConditions(text: string | undefined): RunConditions | undefined {
+  if (text === undefined || text === "plain" || text === "drawn" || text === "calm") return text;
+  throw new RangeError(`--conditions is "${text}", expected plain, drawn or calm`);
 }
 
 function parseMemberCount(text: string | undefined): 1 | 2 | 3 | 5 | undefined {

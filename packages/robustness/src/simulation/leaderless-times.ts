@@ -26,9 +26,11 @@ export class LeaderlessTimes {
     this.#times.push({ fromMs, toMs });
   }
 
-  get leaseBounds(): LeaseBounds {
+  /** `delayMs` is the time that the run's conditions add to a revocation. */
+  leaseBounds(delayMs: number): LeaseBounds {
     const unsettled = this.#times.toSorted((a, b) => a.fromMs - b.fromMs);
-    return leaseBounds({ electionMs: ELECTION_MS_MAX, driftShare: DRIFT_SHARE, unsettled });
+    const bounds = leaseBounds({ electionMs: ELECTION_MS_MAX, driftShare: DRIFT_SHARE, unsettled });
+    return { ...bounds, outliveMs: bounds.outliveMs + delayMs };
   }
 }
 

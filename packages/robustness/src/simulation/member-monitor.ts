@@ -1,6 +1,6 @@
 /**
  * Checks members after every event: raft's invariants, rebuilt states, and changes of role and term
- * for the trace. Usually an event affects a single process. Members whose process has received nothing have not
+ * for the trace, and the cost of its turns in time and memory. Usually an event affects a single process. Members whose process has received nothing have not
  * changed (world/process-gate.ts, G1), and are skipped.
  */
 import type { RaftView } from "@sagong/raft";
@@ -22,6 +22,10 @@ interface ObservedMember {
 
 /** Several requests can each run a slice in one turn. */
 const TURN_MS_MAX = 8 * SLICE_MS;
+/** Half of a heartbeat interval. */
+const BLOCKED_MS_MAX = 50;
+/** Beyond its caches, a member may hold this many times the data of the largest request. */
+const HELD_FACTOR = 4;
 
 export class MemberMonitor {
   readonly #invariants: RaftInvariants;
@@ -32,6 +36,7 @@ export class MemberMonitor {
   /** A state violation that has not been reported yet. */
   #stateViolation: Violation | undefined;
   #onLeader: () => void = () => {};
+  #calm: { readonly dataBytes: number } | undefined;
 
   constructor(members: readonly Machine[], invariants: RaftInvariants, trace: Trace) {
     this.#invariants = invariants;
@@ -46,6 +51,11 @@ export class MemberMonitor {
   /** Calls `listener` each time a member becomes leader. */
   onLeader(listener: () => void): void {
     this.#onLeader = listener;
+  }
+
+  /** From now on there are no faults. `dataBytes` is the most that one request reads or changes. */
+  expectCalm(dataBytes: number): void {
+    this.#calm = { dataBytes };
   }
 
   /** Returns the first violation. */
@@ -63,6 +73,8 @@ export class MemberMonitor {
       views.push(view);
       this.#recordViolation(this.#rebuilt.observe(seen.member.name));
       this.#recordViolation(checkTurns(seen.member));
+      this.#recordViolation(checkDiskWaits(seen.member));
+      if (this.#calm) this.#recordViolation(checkMemory(seen.member, this.#calm.dataBytes));
       this.#recordViolation(this.#snapshots.observe(seen.member.name, view, nowMs));
       if (seen.role === view.role && seen.term === view.term) continue;
       seen.role = view.role;
@@ -71,6 +83,9 @@ export class MemberMonitor {
       if (role === "leader") this.#onLeader();
       const who = seen.member.name;
       this.#trace.add({ kind: "raft", who, role, term, text: `${role} in term ${term}` });
+      if (!this.#calm) continue;
+      const text = `${who} became ${role} in term ${term}, although there was no fault`;
+      this.#recordViolation({ guarantee: "no-election-without-fault", text, atMs: nowMs });
     }
     const ofState = this.#stateViolation;
     this.#stateViolation = undefined;
@@ -86,4 +101,24 @@ function checkTurns({ name, longestWorkMs }: Machine): Violation | undefined {
   if (longestWorkMs <= TURN_MS_MAX) return undefined;
   const text = `${name} worked for ${longestWorkMs} ms in one turn, expected at most ${TURN_MS_MAX}`;
   return { guarantee: "short-turns", text };
+}
+
+function checkDiskWaits({ name, reads }: Machine): Violation | undefined {
+  const blockedMs = Math.round(reads?.longestBlockedMs ?? 0);
+  if (blockedMs <= BLOCKED_MS_MAX) return undefined;
+  const text = `${name} waited ${blockedMs} ms for its disk in one turn, expected at most ${BLOCKED_MS_MAX}`;
+  return { guarantee: "short-disk-waits", text };
+}
+
+/** Measures only when the member has read enough to exceed the limit, because it is expensive. */
+function checkMemory(member: Machine, dataBytes: number): Violation | undefined {
+  const { name, reads, cacheBytes } = member;
+  const limitBytes = cacheBytes + HELD_FACTOR * dataBytes;
+  if (!reads || reads.newBytes <= 2 * limitBytes) return undefined;
+  const heldBytes = reads.measureHeldBytes();
+  if (heldBytes <= limitBytes) return undefined;
+  const text =
+    `${name} holds ${heldBytes} bytes that it has read, expected at most ${cacheBytes} ` +
+    `in its caches and ${HELD_FACTOR} times the ${dataBytes} bytes of the largest request`;
+  return { guarantee: "bounded-memory", text };
 }

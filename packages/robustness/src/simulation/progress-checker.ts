@@ -16,6 +16,8 @@
  * E4 a member that needs a snapshot from a leader whose disk is slow or hangs.
  * E5 a majority with a member that needs a snapshot, while that member waits for a slow job thread.
  *    The thread verifies the snapshot. The time counts from the thread's last call.
+ *
+ * Drawn conditions add their own delays to the limit.
  */
 import { isEtcdError } from "@sagong/kv/client";
 import type { Outcome, Violation } from "../history/history.js";
@@ -41,6 +43,8 @@ export interface ProgressCheckerOptions {
   readonly cluster: Cluster;
   readonly health: MemberHealth;
   readonly recorder: HistoryRecorder;
+  /** The time that the conditions add to an answer of this majority. */
+  readonly delayMsOf: (majority: readonly Machine[]) => number;
   readonly onViolation: (violation: Violation) => void;
 }
 
@@ -49,6 +53,8 @@ interface Probe {
   readonly member: Machine;
   /** Set from the first request of a round until any request is answered. */
   waitingSinceMs: number | undefined;
+  /** The highest delay by the conditions during this round. */
+  delayMs: number;
   askedMs: number;
   answeredMs: number;
   lastError: string;
@@ -74,6 +80,7 @@ export class ProgressChecker {
     this.#probes = options.cluster.members.map((member) => ({
       member,
       waitingSinceMs: undefined,
+      delayMs: 0,
       askedMs: 0,
       answeredMs: 0,
       lastError: "",
@@ -113,9 +120,11 @@ export class ProgressChecker {
         probe.waitingSinceMs = undefined;
         continue;
       }
+      const earlierMs = probe.waitingSinceMs === undefined ? 0 : probe.delayMs;
+      probe.delayMs = Math.max(earlierMs, this.#options.delayMsOf(oldest));
       if (this.#isDue(probe)) void this.#probe(probe);
       const fromMs = Math.max(probe.waitingSinceMs ?? nowMs, sinceOf(oldest), this.#leaderStruckMs);
-      if (nowMs - fromMs > ELECTION_TIMEOUTS * health.electionMs) {
+      if (nowMs - fromMs > ELECTION_TIMEOUTS * health.electionMs + probe.delayMs) {
         return this.#reportViolation(probe, { majority: oldest, fromMs });
       }
     }
@@ -197,7 +206,7 @@ export class ProgressChecker {
     const asking = { client: CLIENT, member: member.name, channel: member.channel(CLIENT) };
     const key = `${CLIENT}/${member.name}`;
     const value = `${CLIENT}.${++this.#writes}`;
-    const limit = { timeoutMs: CALL_TIMEOUT_MS };
+    const limit = { timeoutMs: CALL_TIMEOUT_MS + probe.delayMs };
     let outcome = await recorder.perform(asking, { kind: "put", key, value }, limit);
     if (outcome.kind === "answered" || this.#isExpectedSpaceError(outcome)) {
       outcome = await recorder.perform(asking, { kind: "range", key }, limit);

@@ -15,6 +15,7 @@ import { renderHtml } from "../report/html.js";
 import type { RecordedRun } from "../report/recorded-run.js";
 import { renderSummary, summarize } from "../report/summary.js";
 import { renderTable } from "../report/table.js";
+import { describeConditions } from "../traffic/conditions.js";
 import { HELP, readSimulateFlags, type SimulateFlags } from "./command-line.js";
 import { runSeeds } from "./run-seeds.js";
 import type { MeasuredResult, SimulateOptions } from "./simulation.js";
@@ -72,7 +73,10 @@ export async function runSimulate(argv: readonly string[], io: ProgramIo): Promi
   const summary = summarize(results, { realMs, notCovered: uncoveredFaults() });
   io.out(renderSummary(summary));
   const [only] = results;
-  if (only && results.length === 1) io.out(`digest of seed ${only.seed}: ${only.digest}\n`);
+  if (only && results.length === 1) {
+    io.out(`conditions of seed ${only.seed}: ${conditionsOf(only)}\n`);
+    io.out(`digest of seed ${only.seed}: ${only.digest}\n`);
+  }
   if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(summary, null, 2)}\n`);
   const failed = results
     .filter(({ violations }) => violations.length > 0)
@@ -112,6 +116,7 @@ async function runAll(
         violations++;
         for (const { guarantee, text } of result.violations.slice(0, 1)) {
           io.err(`${clearLine(io)}seed ${result.seed}: ${guarantee}: ${text}\n`);
+          if (result.conditions) io.err(`    conditions: ${conditionsOf(result)}\n`);
         }
       }
       const progress = `${results.length} seeds ${planned}, ${violations} with violations`;
@@ -149,6 +154,7 @@ async function reportFailedRun(
         `\n${title}\n${renderTable(run.events, { members, violations, isColored, ...(history && { history }), ...width })}`,
       );
       for (const { guarantee, text } of violations) io.out(`\n${guarantee}: ${text}\n`);
+      io.out(`\nconditions: ${conditionsOf(run)}\n`);
     }
     const command = commandOf(flags, run.seed);
     if (run.violations.length > 0) {
@@ -166,6 +172,7 @@ async function reportFailedRun(
       ...(run.history && { history: run.history }),
       facts: [
         ["seed", `${run.seed}`],
+        ["conditions", conditionsOf(run)],
         ["digest", run.digest],
         ["again", command],
       ],
@@ -208,14 +215,20 @@ function uncoveredFaults(): { readonly name: string; readonly reason: string }[]
 }
 
 /** Throws if the schedule file cannot be read. */
-function optionsOf({ members, faults, safetyMs, schedule: file }: SimulateFlags): RunOptions {
+function optionsOf(flags: SimulateFlags): RunOptions {
+  const { members, faults, conditions, safetyMs, schedule: file } = flags;
   const schedule = file === undefined ? undefined : readSchedule(readFileSync(file, "utf8"));
   return {
     safetyMs,
     ...(members && { members }),
     ...(faults && { faults }),
+    ...(conditions && { conditions }),
     ...(schedule && { schedule }),
   };
+}
+
+function conditionsOf({ conditions }: MeasuredResult): string {
+  return conditions ? describeConditions(conditions) : "plain";
 }
 
 function maxSeedCount({ minutes, seeds }: SimulateFlags): number {
@@ -231,6 +244,7 @@ function commandOf(flags: SimulateFlags, seed: number): string {
   const parts = [`npm run simulate -- --seed ${seed}`];
   if (flags.members !== undefined) parts.push(`--members ${flags.members}`);
   if (flags.faults !== undefined) parts.push(`--faults ${flags.faults.join(",")}`);
+  if (flags.conditions !== undefined) parts.push(`--conditions ${flags.conditions}`);
   if (flags.schedule !== undefined) parts.push(`--schedule ${flags.schedule}`);
   parts.push(`--seconds ${flags.safetyMs / 1_000}`);
   return parts.join(" ");

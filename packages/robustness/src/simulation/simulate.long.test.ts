@@ -68,7 +68,12 @@ describe("simulate()", () => {
         { fault, atMs: 3_502, durationMs: 2_464, parameters: { afterMs: 147 } },
         { fault, atMs: 210_697, durationMs: 1_007, parameters: { afterMs: 86 } },
       ];
-      const result = await worker.run({ seed: 1_200, safetyMs: 240_000, schedule });
+      const result = await worker.run({
+        seed: 1_200,
+        conditions: "plain",
+        safetyMs: 240_000,
+        schedule,
+      });
       expect(result.violations).toEqual([]);
       expect(result.faultsByKind).toEqual({ [fault]: 2 });
     },

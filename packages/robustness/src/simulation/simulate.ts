@@ -1,6 +1,6 @@
 /**
  * One simulation: a cluster of real members in its own world, with clients, and with faults from a
- * schedule that follows from the seed.
+ * schedule that follows from the seed. The seed also draws the conditions: network, disks and data.
  *
  *     safety    faults and traffic; raft's invariants after every event; progress of healthy majorities
  *     liveness  all faults are over: progress within bounded time, states equal
@@ -13,6 +13,7 @@ import { assert, errorText, type Random } from "@sagong/base";
 import type { FinalState } from "../check/check-context.js";
 import { checkHistory } from "../check/check-history.js";
 import { checkHashes } from "../check/compare-members.js";
+import { checkNoFailures } from "../check/no-failures.js";
 import { RaftInvariants } from "../check/raft-invariants.js";
 import { FaultInjector } from "../faults/fault-injector.js";
 import type { ScheduledFault } from "../faults/fault.js";
@@ -24,10 +25,14 @@ import type { Machine } from "../member/machine.js";
 import type { MemberFlags } from "../member/simulated-member.js";
 import type { Digest } from "../trace/digest.js";
 import { planBusyPeriods } from "../traffic/busy-periods.js";
-import { oneOf } from "../traffic/random-choices.js";
+import { type Conditions, drawConditions } from "../traffic/conditions.js";
+import { dataSetSizes } from "../traffic/data-set-client.js";
+import { oneOf, pickWeighted } from "../traffic/random-choices.js";
 import { createTraffic } from "../traffic/simulated-traffic.js";
 import type { Traffic } from "../traffic/traffic.js";
 import { SimulatedWorld } from "../world/simulated-world.js";
+import { CatchUpChecker } from "./catch-up-checker.js";
+import { writeMs } from "./condition-delays.js";
 import { countNoticedFaults } from "./count-noticed-faults.js";
 import { finalStatesOf, LeaderlessTimes } from "./leaderless-times.js";
 import { LivenessChecker } from "./liveness.js";
@@ -35,11 +40,15 @@ import { MemberHealth } from "./member-health.js";
 import { MemberMonitor } from "./member-monitor.js";
 import { MemberRestarter } from "./member-restarter.js";
 import { ProgressChecker } from "./progress-checker.js";
-import type { SimulateOptions, SimulationResult } from "./simulation.js";
+import type { RunConditions, SimulateOptions, SimulationResult } from "./simulation.js";
 
 /** Most of this time is quiet: see traffic/busy-periods.ts. */
 const SAFETY_MS = 240_000;
 const START_MS = 10_000;
+/** Plain runs are the cheapest, and their tiny limits reach the most code. */
+const RUN_WEIGHTS: Readonly<Record<RunConditions, number>> = { plain: 1, drawn: 0, calm: 0 };
+/** An election and the two requests of the progress checker take about as long as three writes. */
+const PROGRESS_WRITES = 3;
 /** Cluster sizes to pick from. Most runs get three members. */
 const SIZES = [1, 3, 3, 3, 3, 3, 3, 3, 3, 5] as const;
 /** Some runs need blocks in LevelDB, because a damaged file would hide the loss of a batch. */
@@ -87,6 +96,8 @@ function chooseFlags(random: Random): MemberFlags {
 class SimulationRun {
   readonly #options: SimulateOptions;
   readonly #world: SimulatedWorld;
+  readonly #kind: RunConditions;
+  readonly #conditions: Conditions | undefined;
   readonly #cluster: Cluster;
   readonly #invariants: RaftInvariants;
   readonly #restarter: MemberRestarter;
@@ -102,9 +113,12 @@ class SimulationRun {
     const { seed, keepEvents = 0 } = options;
     this.#world = new SimulatedWorld(seed, { keepEvents });
     const { members = oneOf(this.#world.chance("size"), SIZES) } = options;
+    this.#kind = options.conditions ?? pickWeighted(this.#world.chance("kind of run"), RUN_WEIGHTS);
+    if (this.#kind !== "plain") this.#conditions = drawConditions(this.#world.chance("conditions"));
     this.#cluster = new Cluster({
       world: this.#world,
       members,
+      conditions: this.#conditions,
       flags: { ...chooseFlags(this.#world.chance("flags")), ...options.flags },
       blockBytesMin: options.blockBytesMin ?? oneOf(this.#world.chance("blocks"), BLOCK_PLACES),
       aroundLog: (log, nodeId) => this.#invariants.watch(nodeId, log),
@@ -128,19 +142,31 @@ class SimulationRun {
       if (violation) this.#recordViolation(violation);
     });
     await world.settle(this.#cluster.start(), START_MS);
-    const { faults, profile } = this.#options;
+    const { faults, profile, schedule } = this.#options;
+    const conditions = this.#conditions;
+    if (conditions && this.#isCalm) {
+      const knowsLeader = (member: Machine): boolean => member.raftStatus()?.leaderId !== undefined;
+      const isElected = await world.runUntilTrue(() => members.every(knowsLeader), 2 * START_MS);
+      assert(isElected, `the members have no leader ${2 * START_MS} ms after their start`);
+      watch.expectCalm(dataSetSizes(conditions).bytes);
+    }
     const rhythm = planBusyPeriods(world.chance("rhythm"), {
       fromMs: world.nowMs,
       untilMs: safetyMs,
     });
-    this.#traffic = createTraffic(this.#cluster, { rhythm, ...(profile && { profile }) });
+    this.#traffic = createTraffic(this.#cluster, {
+      rhythm,
+      conditions,
+      isPatient: this.#isCalm,
+      ...(profile && { profile }),
+    });
     this.#injector = new FaultInjector({
       cluster: this.#cluster,
       clients: this.#traffic,
       onForget: ({ nodeId }) => this.#invariants.allowDataLoss(nodeId),
     });
     this.#schedule =
-      this.#options.schedule ??
+      (this.#isCalm ? [] : schedule) ??
       planSchedule(world.chance("schedule"), {
         members: members.length,
         untilMs: safetyMs,
@@ -168,6 +194,7 @@ class SimulationRun {
     if (history) digestHistory(world.digest, history);
     return {
       seed: this.#options.seed,
+      conditions: this.#conditions,
       violations: this.#violations,
       digest: world.digestValue(),
       simulatedMs: world.nowMs,
@@ -181,11 +208,27 @@ class SimulationRun {
     };
   }
 
+  /** Whether the run has no faults. A caller that names faults gets them. */
+  get #isCalm(): boolean {
+    return this.#kind === "calm" && !this.#options.faults && !this.#options.schedule?.length;
+  }
+
+  /** The time that the conditions add to a write. */
+  get #writeMs(): number {
+    return this.#conditions ? writeMs(this.#conditions, this.#cluster.members.length - 1) : 0;
+  }
+
   #checkProgress({ recorder }: Traffic, injector: FaultInjector): ProgressChecker {
     const cluster = this.#cluster;
     const health = new MemberHealth(cluster, (member) => injector.standingOf(member) === "damaged");
     const onViolation = (violation: Violation): void => void this.#recordViolation(violation);
-    const checker = new ProgressChecker({ cluster, health, recorder, onViolation });
+    const conditions = this.#conditions;
+    const catchUp = conditions && new CatchUpChecker({ cluster, health, conditions, onViolation });
+    catchUp?.start();
+    const delayMsOf = (majority: readonly Machine[]): number =>
+      PROGRESS_WRITES * this.#writeMs +
+      Math.max(...majority.map((member) => catchUp?.transferMsOf(member) ?? 0));
+    const checker = new ProgressChecker({ cluster, health, recorder, delayMsOf, onViolation });
     checker.start();
     return checker;
   }
@@ -227,12 +270,14 @@ class SimulationRun {
     for (const violation of traffic.violations) this.#recordViolation(violation);
     const context = {
       finalStates: this.#finalStates,
-      leaseBounds: this.#unsettled.leaseBounds,
+      leaseBounds: this.#unsettled.leaseBounds(this.#writeMs),
       damagedMembers: this.#cluster.members
         .filter((member) => injector.standingOf(member) === "damaged")
         .map(({ name }) => name),
     };
     for (const violation of checkHistory(traffic.history, context))
+      this.#recordViolation(violation);
+    for (const violation of this.#isCalm ? checkNoFailures(traffic.history) : [])
       this.#recordViolation(violation);
     for (const violation of checkHashes(traffic.hashes)) this.#recordViolation(violation);
     for (const { name, disk } of this.#cluster.members) {

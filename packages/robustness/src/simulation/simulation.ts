@@ -3,6 +3,7 @@ import type { ScheduledFault } from "../faults/fault.js";
 import type { History, Violation } from "../history/history.js";
 import type { MemberFlags } from "../member/simulated-member.js";
 import type { TraceEvent } from "../trace/trace.js";
+import type { Conditions } from "../traffic/conditions.js";
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 
 export interface SimulateOptions {
@@ -15,6 +16,8 @@ export interface SimulateOptions {
   readonly faults?: readonly string[];
   /** Replaces the schedule derived from the seed, to replay or shrink a schedule. */
   readonly schedule?: readonly ScheduledFault[];
+  /** By default, the seed chooses the kind of run. */
+  readonly conditions?: RunConditions;
   /** The behaviour of the clients. By default it is derived from the seed. */
   readonly profile?: TrafficProfile;
   /** Flags for all members. By default they are derived from the seed. */
@@ -25,8 +28,16 @@ export interface SimulateOptions {
   readonly keepEvents?: number;
 }
 
+/**
+ * `plain`: a local network, fast disks, little data and tiny limits. `drawn`: the seed draws the
+ * conditions. `calm`: the same conditions, and the seed plans no faults.
+ */
+export type RunConditions = "plain" | "drawn" | "calm";
+
 export interface SimulationResult {
   readonly seed: number;
+  /** Undefined in a plain run. */
+  readonly conditions?: Conditions | undefined;
   readonly violations: readonly Violation[];
   /** A digest of all events in order. Two runs with the same seed have the same digest. */
   readonly digest: string;

@@ -67,6 +67,7 @@ export class TrafficClient {
   }
 
   timeoutMs(): number {
+    if (this.run.isPatient) return PATIENT_TIMEOUT_MS;
     return randomChance(this.random, HASTY_SHARE) ? HASTY_TIMEOUT_MS : PATIENT_TIMEOUT_MS;
   }
 

@@ -51,6 +51,8 @@ export class TrafficRun {
   readonly openStreams: Set<WatchStream> = new Set();
   /** Until this time all readers of watches are slow. */
   slowReadersUntilMs = 0;
+  /** Whether clients never give up before the member does. */
+  isPatient = false;
   /** Whether authentication is enabled, or not confirmed to be disabled yet. */
   hasUsers = false;
   /** Whether clients must end after their current activity. Watches continue, and are read without delay. */

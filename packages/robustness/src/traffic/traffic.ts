@@ -13,6 +13,8 @@ import { HistoryRecorder } from "../history/recording.js";
 import type { MemberHash } from "../check/compare-members.js";
 import { compareMemberHashes } from "./compare-member-hashes.js";
 import { compactOnce, runCompactionClient } from "./compaction-client.js";
+import type { Conditions } from "./conditions.js";
+import { dataSetWatch, runDataSetClient } from "./data-set-client.js";
 import { runKvClient } from "./kv-client.js";
 import { runLeaseClient } from "./lease-client.js";
 import { runLockClient } from "./lock-client.js";
@@ -37,6 +39,10 @@ export interface TrafficOptions {
   readonly profile?: TrafficProfile;
   /** The periods in which clients are busy. Default: always. */
   readonly rhythm?: BusyPeriods;
+  /** Adds a data set with its watchers. */
+  readonly conditions?: Conditions | undefined;
+  /** Turns off the short timeouts, so that every failed request is the store's fault. */
+  readonly isPatient?: boolean;
 }
 
 /**
@@ -73,16 +79,20 @@ export class Traffic implements TrafficSurges {
   /** Hashes that members returned, for `checkHashes`. */
   readonly hashes: MemberHash[] = [];
   readonly #run: TrafficRun;
+  readonly #conditions: Conditions | undefined;
   readonly #writers: TaskGroup;
   readonly #watchers: TaskGroup;
   #surges = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(surroundings: TrafficDependencies, { profile, rhythm }: TrafficOptions = {}) {
+  constructor(surroundings: TrafficDependencies, options: TrafficOptions = {}) {
+    const { profile, rhythm, conditions, isPatient = false } = options;
     this.profile = profile ?? chooseProfile(surroundings.chance("traffic profile"));
     const { clock } = surroundings;
     this.recorder = new HistoryRecorder({ nowMs: () => clock.monotonicMs() });
     this.#run = new TrafficRun(surroundings, this.recorder, rhythm);
+    this.#run.isPatient = isPatient;
+    this.#conditions = conditions;
     const onError = (error: unknown): void => {
       this.#failure ??= { error };
     };
@@ -141,6 +151,18 @@ export class Traffic implements TrafficSurges {
     const meanMs = profile.compactionMs;
     if (meanMs !== undefined) {
       this.#writers.run("compactor", () => runCompactionClient(run, { meanMs }));
+    }
+    if (this.#conditions) this.#startDataSet(this.#conditions);
+  }
+
+  #startDataSet(conditions: Conditions): void {
+    const run = this.#run;
+    this.#writers.run("loader", () => runDataSetClient(run, conditions));
+    for (const kind of conditions.watchers) {
+      const name = `${kind}-watcher`;
+      const nextWatch = (client: TrafficClient) => dataSetWatch(client, kind);
+      const options = { name, run, keys: 0, isSlow: kind === "slow", nextWatch };
+      this.#watchers.run(name, () => runWatchClient(options));
     }
   }
 

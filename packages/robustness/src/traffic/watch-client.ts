@@ -17,6 +17,8 @@ export interface WatchClientOptions {
   readonly run: TrafficRun;
   readonly keys: number;
   readonly isSlow: boolean;
+  /** Returns the client's next watch. Default: one to three watches of any kind. */
+  readonly nextWatch?: (client: TrafficClient) => WatchCreateRequest;
 }
 
 /** All keys (in etcd: from the first key on). */
@@ -89,7 +91,11 @@ function nextRevision(watch: OpenWatch, random: TrafficClient["random"]): number
   return createdRevision + 1;
 }
 
-function newRequests(client: TrafficClient, { keys }: WatchClientOptions): WatchCreateRequest[] {
+function newRequests(
+  client: TrafficClient,
+  { keys, nextWatch }: WatchClientOptions,
+): WatchCreateRequest[] {
+  if (nextWatch) return [nextWatch(client)];
   const { filter } = client.run.surroundings;
   const count = pickWeighted(client.random, { one: 6, two: 2, three: 1 });
   return Array.from({ length: { one: 1, two: 2, three: 3 }[count] }, () => {

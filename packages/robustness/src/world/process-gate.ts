@@ -5,7 +5,7 @@
  *
  * G1 the process only runs inside its gate, so a dead one never does anything again.
  * G2 events pass the gate in the order of their arrival, each as a separate event.
- * G3 the work of an event costs time, during which later events wait.
+ * G3 the work and the blocking reads of an event cost time, during which later events wait.
  */
 import { assert, type Timer } from "@sagong/base";
 import type { World } from "./world.js";
@@ -22,6 +22,8 @@ export class ProcessGate {
   takeWorkMs: () => number = () => 0;
   /** The highest cost of one event so far. */
   longestWorkMs = 0;
+  /** The time for which the current event has waited for the disk. */
+  blockedMs = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -54,7 +56,8 @@ export class ProcessGate {
   #chargeLastEvent(): void {
     const workMs = this.takeWorkMs();
     this.longestWorkMs = Math.max(this.longestWorkMs, workMs);
-    const leftMs = this.#enteredMs + workMs - this.#world.nowMs;
+    const leftMs = this.#enteredMs + workMs + this.blockedMs - this.#world.nowMs;
+    this.blockedMs = 0;
     if (leftMs <= 0) return;
     this.#isBusy = true;
     this.#world.after(leftMs, () => {
