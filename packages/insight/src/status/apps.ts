@@ -7,6 +7,7 @@ import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { compareText, groupBy } from "@sagong/base";
 import { type ObjectState, stateRank } from "../state/row-state.js";
 import type { AnswerSubject } from "../why/answer.js";
+import { ingressUrl, type LocalPorts } from "./ingress-urls.js";
 import { stateOf } from "./object-state.js";
 import type { ProjectRelease } from "./releases.js";
 import { verdictKey, type Verdicts } from "./verdicts.js";
@@ -51,13 +52,14 @@ export function groupApps(
   objects: readonly TypedObject[],
   releases: readonly ProjectRelease[],
   verdicts: Verdicts,
+  localPorts: LocalPorts,
 ): readonly App[] {
   const groups = groupBy(
     objects,
     ({ object }) => `${object.metadata.namespace} ${appName(object)}`,
   );
   return [...groups.values()]
-    .flatMap((members) => describeApp(members, releases, verdicts) ?? [])
+    .flatMap((members) => describeApp(members, releases, verdicts, localPorts) ?? [])
     .toSorted((a, b) => stateRank(a.state) - stateRank(b.state) || compareText(a.name, b.name));
 }
 
@@ -70,6 +72,7 @@ function describeApp(
   objects: readonly TypedObject[],
   releases: readonly ProjectRelease[],
   verdicts: Verdicts,
+  localPorts: LocalPorts,
 ): App | undefined {
   const members = objects.map(({ type, object }) => {
     const subject = { type, namespace: object.metadata.namespace, name: object.metadata.name };
@@ -97,7 +100,7 @@ function describeApp(
     },
     workloads: workloads.map(({ subject, state }) => ({ ...subject, state })),
     addresses: members.flatMap(({ object, subject }) =>
-      [...new Set(addressesOf(object))].map((text) => ({ text, subject })),
+      [...new Set(addressesOf(object, localPorts))].map((text) => ({ text, subject })),
     ),
     release: found && {
       number: found.number,
@@ -122,14 +125,12 @@ function countPods(object: KubeObject): PodCount {
   return { ready: Math.min(status?.readyReplicas ?? 0, wanted), wanted };
 }
 
-function addressesOf(object: KubeObject): readonly string[] {
+function addressesOf(object: KubeObject, localPorts: LocalPorts): readonly string[] {
   if (object.kind === "HTTPRoute") return (object as HTTPRoute).spec?.hostnames ?? [];
   if (object.kind === "Ingress") {
-    const { rules = [], tls = [] } = (object as Ingress).spec ?? {};
-    const secure = tls.flatMap(({ hosts = [] }) => hosts);
-    return rules.flatMap(({ host }) =>
-      host === undefined ? [] : `${secure.includes(host) ? "https" : "http"}://${host}`,
-    );
+    const ingress = object as Ingress;
+    const hosts = (ingress.spec?.rules ?? []).flatMap(({ host }) => host ?? []);
+    return hosts.map((host) => ingressUrl(ingress, host, localPorts));
   }
   if (object.kind !== "Service") return [];
   const { spec, status } = object as Service;

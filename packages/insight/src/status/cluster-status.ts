@@ -17,6 +17,7 @@ import { isUnhealthy, type ObjectState } from "../state/row-state.js";
 import type { Answer } from "../why/answer.js";
 import { type App, groupApps } from "./apps.js";
 import { groupIncidents, type Incident } from "./incidents.js";
+import { readLocalPorts } from "./ingress-urls.js";
 import { stateOf } from "./object-state.js";
 import { listVisible } from "./partial-survey.js";
 import { surveyCluster, type SurveyQuery } from "./survey.js";
@@ -71,6 +72,11 @@ export async function readClusterStatus(
     return objects.map((object) => ({ type: qualifiedResource(resource), object }));
   });
   const [nodes, ...objects] = await Promise.all([listVisible(session, NODES, namespace), ...lists]);
+  const members = objects.flat();
+  const localPorts = await readLocalPorts(
+    session,
+    members.map(({ object }) => object),
+  );
   const verdicts = collectVerdicts(answers);
   const incidents = groupIncidents(answers);
   const progressing = answers
@@ -89,7 +95,7 @@ export async function readClusterStatus(
     progressing,
     doubts: findDoubts(answers),
     notExamined: NOT_EXAMINED,
-    apps: groupApps(objects.flat(), releases, verdicts),
+    apps: groupApps(members, releases, verdicts, localPorts),
     nodes: nodes.length === 0 ? undefined : { healthy, total: nodes.length },
     checked: answers.length,
     unchecked,

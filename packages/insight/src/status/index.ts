@@ -2,6 +2,7 @@
 export type { App } from "./apps.js";
 export { type ClusterStatus, readClusterStatus, type StatusReading } from "./cluster-status.js";
 export type { Incident } from "./incidents.js";
+export { ingressUrl, type LocalPorts, readLocalPorts } from "./ingress-urls.js";
 export type { LatestChange } from "./latest-change.js";
 export { readLatestChanges } from "./latest-changes.js";
 export { explainFailedReleases, readReleases } from "./releases.js";

@@ -13,6 +13,7 @@ import { delay, escapeLine } from "@sagong/base";
 import { styleOf } from "@sagong/base/terminal";
 import { keyOfTarget, objectEvents } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
+import { ingressUrl, type LocalPorts, readLocalPorts } from "@sagong/insight/status";
 import { groupKind, objectName } from "../../project/object-kinds.js";
 import { targetOf } from "../../project/plan-project.js";
 
@@ -35,9 +36,10 @@ export async function reportAddresses(
   const deadlineMs = session.clock.monotonicMs() + CERTIFICATE_MS;
   const print = (line: string): void => session.io.out(`${escapeLine(line)}\n`);
   const { command } = styleOf(session.io);
+  const localPorts = await readLocalPorts(session, objects);
   for (const wanted of objects) {
     const requests = acmeRequestsOf(wanted);
-    for (const url of urlsOf(wanted, requests)) print(command(url));
+    for (const url of urlsOf(wanted, requests, localPorts)) print(command(url));
     if (requests.length === 0) continue;
     const target = targetOf(session, wanted);
     const route = await session.calls.get(target.resource, keyOfTarget(target));
@@ -73,13 +75,17 @@ const isIngress = (object: KubeObject): boolean =>
   groupKind(object) === "Ingress.networking.k8s.io";
 
 /** The addresses of an Ingress that get no certificate by ACME. */
-function urlsOf(object: KubeObject, requests: readonly AcmeRequest[]): readonly string[] {
-  const { rules = [], tls = [] } = (isIngress(object) && (object as Ingress).spec) || {}; // The kind is checked.
+function urlsOf(
+  object: KubeObject,
+  requests: readonly AcmeRequest[],
+  localPorts: LocalPorts,
+): readonly string[] {
+  if (!isIngress(object)) return [];
+  const ingress = object as Ingress; // The kind is checked.
+  const { rules = [] } = ingress.spec ?? {};
   return [...new Set(rules.map(({ host = "ADDRESS-OF-A-SERVER" }) => host))]
     .filter((host) => !requests.some(({ hosts }) => hosts.includes(host)))
-    .map(
-      (host) => `${tls.some(({ hosts }) => hosts?.includes(host)) ? "https" : "http"}://${host}`,
-    );
+    .map((host) => ingressUrl(ingress, host, localPorts));
 }
 
 async function awaitCertificate(

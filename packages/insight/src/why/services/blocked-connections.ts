@@ -58,7 +58,7 @@ interface Refusal {
 /** Maximum number of pods of a service that are checked. */
 const MAX_PODS = 8;
 const DNS = { namespace: "kube-system", name: "kube-dns" };
-const SAGONG_INGRESS = { namespace: "kube-system", name: "sagong-ingress" };
+export const SAGONG_INGRESS = { namespace: "kube-system", name: "sagong-ingress" } as const;
 
 /** Undefined if the pod can reach the service at one of the ports, or if this is unknown. */
 export function explainBlockedClient(
