@@ -20,7 +20,7 @@ const SECTIONS = {
     (conformance, wide) =>
       `Sagong passes ${text.passedShare(conformance)} conformance tests, and ${text.passedShare(wide)} other tests that ran.`,
   ],
-  deploy: [["deploy"], text.deployTable],
+  deploy: [["deploy"], text.deploySummary],
   "summary-chart": [
     ["bench-store", "bench-memory", "bench-api"],
     () =>
@@ -39,7 +39,6 @@ const SECTIONS = {
   start: [["bench-start"], text.startTable],
   answers: [["bench-answers"], text.answersTable],
   limits: [["bench-limits"], text.limitsResults],
-  size: [["bench-size"], text.sizeRun],
   "size-summary": [["bench-size"], text.sizeSummary],
   memory: [["bench-memory"], text.memoryTable],
   scale: [["bench-scale"], scaleReport],

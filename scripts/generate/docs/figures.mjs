@@ -1,7 +1,7 @@
 // @ts-check
 /** Turns the figures of a release's steps into text and tables. Pure. */
 import { cellsOf, COLUMNS, failuresOf } from "../../bench/limits/result-table.mjs";
-import { reportText as sizeReport } from "../../bench/size/report.mjs";
+import { median } from "../../bench/shared/statistics.mjs";
 import { table } from "./markdown.mjs";
 
 /** @typedef {import("../../bench/store/report.mjs").Record} StoreRecord */
@@ -32,13 +32,25 @@ export function passedShare({ counts: { passed, missing }, failures }) {
   return `${passed} of ${passed + missing + failures.length}`;
 }
 
+/** The steps of the deploy journey whose figures the docs show. @type {Readonly<Record<string, string>>} */
+const DEPLOY_TITLES = {
+  "first-release": "First release",
+  "one-line": "A changed line",
+  "service-restarts": "The service restarts on the servers a, b and c",
+  "switched-off-server": "A server is switched off",
+  "destroyed-database": "The database's server is destroyed",
+  "replaced-server": "That server is replaced",
+};
+
 /** @param {readonly { name: string, hasPassed: boolean, text: string }[]} steps */
-export function deployTable(steps) {
-  const cells = steps.map(({ name, hasPassed, text }) => [
-    codeSpan(name),
-    hasPassed ? text.replaceAll(/\s+/g, " ") : `**failed:** ${codeSpan(text.replace(/\n.*/s, ""))}`,
-  ]);
-  return table(["step", "result"], cells);
+export function deploySummary(steps) {
+  const lines = steps.flatMap(({ name, hasPassed, text }) => {
+    if (!hasPassed) return `- **${name} failed:** ${codeSpan(text.replace(/\n.*/s, ""))}`;
+    const title = DEPLOY_TITLES[name];
+    return title === undefined ? [] : `- **${title}:** ${text.replaceAll(/\s+/g, " ")}.`;
+  });
+  const passed = steps.filter(({ hasPassed }) => hasPassed).length;
+  return `${passed} of ${steps.length} steps passed.\n\n${lines.join("\n")}`;
 }
 
 /** @param {readonly { name: string, readyMs: number, runningMs: number, memoryMiB: number }[]} clusters */
@@ -122,33 +134,30 @@ export function loadGeneratorTable({ generators }) {
 }
 
 /**
- * @param {{
- *   machine: StoreRecord["machine"],
- *   options: { keys: number, valueBytes: number, rounds: number, memoryMiB?: number },
- *   results: Parameters<typeof sizeReport>[0],
- * }} record
+ * @typedef {object} SizeRecord
+ * @property {StoreRecord["machine"]} machine
+ * @property {{ keys: number, valueBytes: number, rounds: number, memoryMiB?: number }} options
+ * @property {readonly import("../../bench/size/report.mjs").Result[]} results
  */
-export function sizeRun({ machine, options, results }) {
-  return [
-    `Commit ${machine.commit} on ${machineText(machine)}. The member has ${formatRounded(options.keys)} keys with values of ${options.valueBytes} bytes. Starts are medians of ${options.rounds}.`,
-    `\`\`\`text\n${sizeReport(results)}\n\`\`\``,
-  ].join("\n\n");
-}
 
-/** @param {Parameters<typeof sizeRun>[0]} record */
+/** @param {SizeRecord} record */
 export function sizeSummary({ options, results: [result] }) {
   if (!result) throw new Error("Cannot summarize bench-size: expected at least one result");
-  const { fill, diskMiB, load } = result;
+  const { fill, diskMiB, load, starts } = result;
+  const start = (/** @type {"afterStop" | "afterKill"} */ when) =>
+    `${(median(starts.large.map((round) => round[when].ms)) / 1_000).toFixed(1)} s`;
   const rate = (/** @type {"gets" | "puts" | "lists"} */ kind) =>
     `${formatRounded(load[kind].perSecond)} (p99 ${formatRounded(load[kind].p99Ms)} ms)`;
   return [
     `- **Data:** ${formatRounded(options.keys)} keys of ${options.valueBytes} bytes in ${formatRounded(diskMiB.afterFill)} MiB, written at ${formatRounded(fill.keysPerSecond)} keys per second.`,
     `- **Resident memory:** ${formatRounded(load.afterStart.residentMiB)} MiB after a start, and at most ${formatRounded(load.peak.residentMiB)} MiB under load.`,
-    `- **Per second:** gets ${rate("gets")}, overwrites ${rate("puts")}, lists of 2,000 keys ${rate("lists")}.`,
+    `- **First answer:** ${start("afterStop")} after a clean stop, and ${start("afterKill")} after \`kill -9\`.`,
+    `- **Per second, alone:** gets ${formatRounded(load.alone.gets.perSecond)}, overwrites ${formatRounded(load.alone.puts.perSecond)}.`,
+    `- **Per second, together:** gets ${rate("gets")}, overwrites ${rate("puts")}, lists of 2,000 keys ${rate("lists")}.`,
   ].join("\n");
 }
 
-/** @param {Parameters<typeof sizeRun>[0]} record */
+/** @param {SizeRecord} record */
 export function memoryTable({ machine, options, results }) {
   const cells = results.flatMap(({ kind, load: { alone } }) =>
     Object.entries({ "random gets": alone.gets, overwrites: alone.puts }).map(([title, one]) => [
