@@ -4,7 +4,7 @@
  *
  * - etcd and etcdctl, curl, nghttp and h2load, Chromium, skopeo;
  * - ip, nft, conntrack and a C compiler for chaos and network tests;
- * - mkfs.ext4, mkfs.xfs and xfs_io for full disks and power cuts;
+ * - mkfs.ext4, mkfs.xfs and xfs_io for full disks and power cuts, and libfuse for slow disks;
  * - CNI plug-ins for pod networks, and pasta, slirp4netns and newuidmap for those without root;
  * - runc for containers, conmon for those that Sagong 0.1 has started, and busybox, nginx and
  *   PostgreSQL for images;
@@ -90,6 +90,7 @@ const DEBIAN = {
   wg: "wireguard-tools wireguard-go",
   wirefilter: "vde-wirefilter vde-switch",
   zsh: "zsh",
+  "/usr/include/fuse3/fuse.h": "libfuse3-dev",
   "/usr/lib/cni/bridge": "containernetworking-plugins",
   "/usr/lib/postgresql/*/bin/initdb": "postgresql",
 };

@@ -12,6 +12,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { HELP, isOnPath, readFlags } from "./store/flags.mjs";
 import { prepare } from "../lib/prepare.mjs";
+import { runInNamespaces } from "../lib/run-in-namespaces.mjs";
 
 const flags = readFlagsOrExit();
 if (flags.action === "help") {
@@ -41,6 +42,13 @@ if (!isOnPath("h2load")) {
   );
 }
 const loads = chooseLoadsOrExit();
+// Slow links and disks exist only in namespaces, where this script is the first process.
+if (loads.some(({ conditions }) => conditions) && !(process.pid === 1 && process.connected)) {
+  const { missingForChaos } = await import("../../test/dist/store/chaos/requirements.js");
+  const missing = missingForChaos();
+  if (missing.length > 0) exitWithError(`slow links and disks need ${missing.join(", ")}`);
+  process.exit(await runInNamespaces([...process.argv.slice(1), "--no-build"]));
+}
 const kinds = selectedStoreKinds();
 const dataDir = flags.dataDir ?? tmpdir();
 mkdirSync(dataDir, { recursive: true });
@@ -51,6 +59,8 @@ const bench = new Bench(flags, kinds, folder);
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.once(signal, cleanUpAndExit);
 }
+process.once("disconnect", cleanUpAndExit);
+process.channel?.unref();
 process.stdout.on("error", cleanUpAndExit);
 process.stderr.on("error", cleanUpAndExit);
 try {

@@ -5,8 +5,8 @@
  * The namespaces, their processes and their disks disappear when that program ends, even if it is
  * killed.
  */
-import { spawn } from "node:child_process";
 import { prepare, root } from "../lib/prepare.mjs";
+import { runInNamespaces } from "../lib/run-in-namespaces.mjs";
 
 const HELP = `npm run verify -- chaos [flags]
 
@@ -19,10 +19,11 @@ const HELP = `npm run verify -- chaos [flags]
   --faults A,B   use only these groups (process, network, clock, disk-errors, disk-lies,
                  storage-work, progress, service, versions) or names (kill-leader, clock/strobe, …)
   --list-faults  list all faults, and the faults that are not covered
-  --seed N       seed that determines the faults and their order (default: random)
+  --seed N       seed that determines the conditions, the faults and their order (default: random)
+  --plain        draw no conditions: fast links and disks, little data, and some hasty clients
   --rate N       client operations per second (default 150)
   --untimed      accept that writes resume later than three election timeouts after a fault
-                 of the group progress has begun, for a busy machine
+                 of the group progress has begun, and skip the part without faults, for a busy machine
   --json FILE    write the figures and violations to FILE
   --html FILE    write a page about the run to FILE
   --etcd-report DIR
@@ -46,8 +47,6 @@ Examples:
   npm run verify -- chaos --rounds 1 --faults lying-sync-everywhere
       must report a violation`;
 
-const NAMESPACES = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
-
 const words = process.argv.slice(2);
 if (words.includes("--help") || words.includes("-h")) {
   console.log(HELP);
@@ -62,18 +61,4 @@ if (missing.length > 0) {
   process.exit(2);
 }
 const flags = words.filter((word) => word !== "--no-build");
-const child = spawn(
-  "unshare",
-  [...NAMESPACES, process.execPath, `${root}test/dist/store/chaos/main.js`, ...flags],
-  { stdio: ["inherit", "inherit", "inherit", "ipc"] },
-);
-let isInterrupted = false;
-for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM"])) {
-  process.on(signal, () => {
-    // The first signal lets the program clean up and report. The second one kills it.
-    if (isInterrupted) child.kill("SIGKILL");
-    else if (child.connected) child.disconnect();
-    isInterrupted = true;
-  });
-}
-child.once("exit", (code, signal) => process.exit(signal ? 2 : (code ?? 2)));
+process.exit(await runInNamespaces([`${root}test/dist/store/chaos/main.js`, ...flags]));

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The members of one cluster on loopback: Sagong or etcd, with the same flags. Each member
+ * The members of one cluster, by default on loopback: Sagong or etcd, with the same flags. Each member
  * has its own process and data folder. fsync is on in both.
  */
 import { spawn } from "node:child_process";
@@ -30,7 +30,13 @@ const TICK_MICROS = 10_000;
  * @property {readonly string[]} flags
  * @property {string} folder of its data
  * @property {string} log file
+ * @property {readonly string[]} launcher words before its command
  * @property {import("node:child_process").ChildProcess | undefined} child
+ */
+
+/**
+ * A machine for one member.
+ * @typedef {{ host: string, folder: string, launcher: readonly string[] }} Place
  */
 
 export class Cluster {
@@ -49,26 +55,30 @@ export class Cluster {
    * @param {Kind} kind
    * @param {{
    *   folder: string, ports: readonly number[], profile: string | undefined, checkout?: string, etcd?: string,
+   *   places?: readonly Place[] | undefined,
    *   flags: import("../store/loads/load.mjs").SuiteFlags & { maxTxnOps?: number, quotaBytes?: number },
    * }} options `ports`: two for each member; `checkout`: default is this checkout; `etcd`: its program
    */
-  constructor(kind, { folder, ports, profile, checkout = root, etcd = "etcd", flags }) {
+  constructor(kind, { folder, ports, profile, checkout = root, etcd = "etcd", flags, places }) {
     this.kind = kind;
     this.#checkout = checkout;
     this.#etcd = etcd;
     this.#profile = profile;
     mkdirSync(`${folder}/${kind}`, { recursive: true });
     const names = Array.from({ length: ports.length / 2 }, (_, i) => `m${i + 1}`);
-    const peer = (/** @type {number} */ i) => `http://127.0.0.1:${ports[2 * i + 1]}`;
+    const placeOf = (/** @type {number} */ i) =>
+      places?.[i] ?? { host: "127.0.0.1", folder, launcher: [] };
+    const peer = (/** @type {number} */ i) => `http://${placeOf(i).host}:${ports[2 * i + 1]}`;
     const initialCluster = names.map((name, i) => `${name}=${peer(i)}`).join(",");
     this.members = names.map((name, i) => {
-      const endpoint = `http://127.0.0.1:${ports[2 * i]}`;
-      const dataDir = `${folder}/${kind}/${name}`;
+      const endpoint = `http://${placeOf(i).host}:${ports[2 * i]}`;
+      const dataDir = `${placeOf(i).folder}/${kind}/${name}`;
       return {
         name,
         endpoint,
         folder: dataDir,
-        log: `${dataDir}.log`,
+        log: `${folder}/${kind}/${name}.log`,
+        launcher: placeOf(i).launcher,
         child: undefined,
         flags: [
           `--name=${name}`,
@@ -114,7 +124,7 @@ export class Cluster {
     ];
     const command =
       this.kind === "etcd" ? [this.#etcd, "--logger=zap"] : [process.execPath, ...sagong];
-    const [program = "", ...words] = [...this.launcher, ...command];
+    const [program = "", ...words] = [...member.launcher, ...this.launcher, ...command];
     const log = openSync(member.log, "a");
     const child = spawn(program, [...words, ...member.flags], supervisedSpawnOptions(log));
     closeSync(log);

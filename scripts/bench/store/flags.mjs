@@ -14,6 +14,7 @@ export const HELP = `npm run bench -- store [flags]
   --quick            one round of one second, three members, fewer keys: about six minutes
   --only LOAD…       loads by name or part of a name, comma-separated or repeated (see --list)
                      "--only filled" runs the loads on a large store, which no other flag selects
+                     "--only conditions" runs the loads on slow links and disks (Linux, root)
   --stalls           also measure the "no stalls" figures (see --list), which takes four minutes
   --list             list the names of the loads
   --check-generator  only compare Sagong's load generator with h2load under the same loads

@@ -71,7 +71,7 @@ export function runWithStableLeader(cluster, endpoint, work) {
 }
 
 /** @param {EtcdClient} client */
-async function headerOf(client) {
+export async function headerOf(client) {
   // A linearizable read, so the revision includes everything that was acknowledged.
   const { header } = await client.range({ key: NO_KEY });
   if (header === undefined) throw new Error("Cannot read the store's revision: no header");

@@ -4,6 +4,7 @@
  * by round. This class owns the clusters and the generator's process, and stops them at the end.
  */
 import { Cluster, freePorts } from "../shared/clusters.mjs";
+import { createSlowPlaces } from "../shared/slow-places.mjs";
 import { LoadGeneratorProcess } from "./generator.mjs";
 import { SUITE_FLAGS } from "./loads/load.mjs";
 
@@ -34,6 +35,8 @@ export class Bench {
   #clusters = [];
   /** @type {LoadGeneratorProcess | undefined} */
   #generator;
+  /** @type {ReturnType<typeof createSlowPlaces> | undefined} */
+  #slowPlaces;
   #isEnding = false;
 
   /**
@@ -71,17 +74,22 @@ export class Bench {
   /** Stops every process of this benchmark. */
   async end() {
     this.#isEnding = true;
-    await Promise.all([
-      this.#generator?.stop(),
-      ...this.#clusters.map((cluster) => cluster.remove()),
-    ]);
+    await Promise.all([this.#generator?.stop(), this.#removeClusters()]);
+  }
+
+  async #removeClusters() {
+    await Promise.all(this.#clusters.map((cluster) => cluster.remove()));
+    this.#clusters = [];
+    this.#slowPlaces?.remove();
+    this.#slowPlaces = undefined;
   }
 
   /** @param {readonly Load[]} loads of one suite @param {number} members */
   async #suite(loads, members) {
-    const suite = loads[0]?.suite ?? "";
+    const { suite = "", conditions } = loads[0] ?? {};
     const folder = `${this.#folder}/${suite}-${members}`;
     try {
+      this.#slowPlaces = conditions && createSlowPlaces(conditions, { members, folder });
       for (const kind of this.#kinds) await this.#start(kind, { members, suite, folder });
       for (const load of loads) {
         await this.#runOrRecordFailure(`${load.name}, ${members} members`, () =>
@@ -89,8 +97,7 @@ export class Bench {
         );
       }
     } finally {
-      await Promise.all(this.#clusters.map((cluster) => cluster.remove()));
-      this.#clusters = [];
+      await this.#removeClusters();
     }
   }
 
@@ -160,10 +167,12 @@ export class Bench {
    */
   async #start(kind, { members, suite, folder }) {
     const { profile, before, etcd } = this.#flags;
+    const places = this.#slowPlaces?.places;
     printLine(`starting ${members === 1 ? "a member" : `${members} members`} of ${kind}`);
     const cluster = new Cluster(kind, {
       folder,
-      flags: suite === "stalls" ? SUITE_FLAGS.stalls : SUITE_FLAGS.standard,
+      flags: SUITE_FLAGS[suite === "stalls" ? suite : places ? "conditions" : "standard"],
+      places,
       ports: await freePorts(2 * members),
       etcd,
       profile: profile && `${profile}/${kind}`,

@@ -8,9 +8,12 @@
  * N2 traffic between members goes through the proxy (peer-proxy.ts). Therefore a member has three
  * addresses: its own, the proxy's address under which the others know it, and the address from
  * which the proxy connects on its behalf. A cut applies to all three.
+ * N3 each member's cable to the bridge may be slow (surroundings/cable.c). Two members have two cables
+ * between them, and the clients are in the middle.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
+import { compileC } from "./surroundings/compile-c.js";
 
 const PREFIX = "10.77.0";
 const CLIENTS_ADDRESS = `${PREFIX}.254`;
@@ -25,6 +28,17 @@ const LOSS_STEPS = 1000;
 export type LinkEnd = string;
 export const CLIENTS: LinkEnd = "clients";
 
+/** The lasting quality of the way between two members. */
+export interface Cables {
+  readonly roundTripMs: number;
+  /** Bandwidth of each member, in each direction. May be Infinity. */
+  readonly megabitsPerSecond: number;
+  /** Share of lost packets, from 0 to 1. */
+  readonly lossShare: number;
+  /** Folder for the compiled program. */
+  readonly folder: string;
+}
+
 export class ChaosNetwork {
   readonly #names: readonly string[];
   readonly #cuts = new Set<string>();
@@ -32,7 +46,7 @@ export class ChaosNetwork {
   readonly #losses = new Map<string, number>();
 
   /** Creates the network. Throws with the error output of the system's tools. */
-  constructor(names: readonly string[]) {
+  constructor(names: readonly string[], cables?: Cables) {
     this.#names = names;
     mkdirSync(NAMESPACES, { recursive: true });
     runProgram("mount", ["-t", "tmpfs", "chaos", NAMESPACES]);
@@ -44,7 +58,8 @@ export class ChaosNetwork {
     for (const address of [CLIENTS_ADDRESS, ...proxied]) {
       runProgram("ip", ["addr", "add", `${address}/24`, "dev", BRIDGE]);
     }
-    for (const name of names) this.#attachMember(name);
+    const layCable = cables ? slowCableLayer(cables) : layFastCable;
+    for (const name of names) this.#attachMember(name, layCable);
   }
 
   get names(): readonly string[] {
@@ -56,12 +71,16 @@ export class ChaosNetwork {
     return ["nsenter", `--net=${NAMESPACES}/${name}`];
   }
 
+  address(name: string): string {
+    return `${PREFIX}.${this.#number(name)}`;
+  }
+
   clientEndpoint(name: string): string {
-    return `${this.#address(name)}:${CLIENT_PORT}`;
+    return `${this.address(name)}:${CLIENT_PORT}`;
   }
 
   peerEndpoint(name: string): string {
-    return `${this.#address(name)}:${PEER_PORT}`;
+    return `${this.address(name)}:${PEER_PORT}`;
   }
 
   /** Address at which the proxy accepts connections to this member. */
@@ -80,7 +99,7 @@ export class ChaosNetwork {
 
   /** Name of the member with this address. */
   nameAt(address: string): string {
-    const name = this.#names.find((candidate) => this.#address(candidate) === address);
+    const name = this.#names.find((candidate) => this.address(candidate) === address);
     if (name === undefined) throw new Error(`nobody has the address ${address}`);
     return name;
   }
@@ -112,12 +131,20 @@ export class ChaosNetwork {
     this.#apply();
   }
 
-  #attachMember(name: string): void {
+  /** Removes the network, so that another one can be created. The members must have ended. */
+  remove(): void {
+    for (const name of this.#names) runProgram("ip", ["link", "delete", `to-${name}`]);
+    runProgram("ip", ["link", "delete", BRIDGE]);
+    runProgram("umount", ["--lazy", NAMESPACES]);
+  }
+
+  #attachMember(name: string, layCable: typeof layFastCable): void {
     const port = `to-${name}`;
     runProgram("ip", ["netns", "add", name]);
-    runProgram("ip", ["link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name]);
+    layCable(port, "eth0");
+    runProgram("ip", ["link", "set", "eth0", "netns", name]);
     runProgram("ip", ["link", "set", port, "master", BRIDGE, "up"]);
-    runProgram("ip", ["-n", name, "addr", "add", `${this.#address(name)}/24`, "dev", "eth0"]);
+    runProgram("ip", ["-n", name, "addr", "add", `${this.address(name)}/24`, "dev", "eth0"]);
     for (const device of ["lo", "eth0"])
       runProgram("ip", ["-n", name, "link", "set", device, "up"]);
   }
@@ -164,11 +191,7 @@ export class ChaosNetwork {
 
   #addressesOf(place: LinkEnd): readonly string[] {
     if (place === CLIENTS) return [CLIENTS_ADDRESS];
-    return [this.#address(place), this.proxyAddress(place), this.callerAddress(place)];
-  }
-
-  #address(name: string): string {
-    return `${PREFIX}.${this.#number(name)}`;
+    return [this.address(place), this.proxyAddress(place), this.callerAddress(place)];
   }
 
   #number(name: string): number {
@@ -176,6 +199,20 @@ export class ChaosNetwork {
     if (index < 0) throw new Error(`no member ${name}`);
     return index + 1;
   }
+}
+
+function layFastCable(device: string, other: string): void {
+  runProgram("ip", ["link", "add", device, "type", "veth", "peer", "name", other]);
+}
+
+function slowCableLayer(cables: Cables): typeof layFastCable {
+  const program = compileC("test/store/chaos/surroundings/cable.c", cables.folder, ["-lm"]);
+  // A round trip passes two cables twice.
+  const figures = [cables.roundTripMs / 4, cables.megabitsPerSecond, cables.lossShare / 2].map(
+    String,
+  );
+  // The priority keeps the delay exact on a busy machine.
+  return (device, other) => runProgram("nice", ["-n", "-20", program, device, other, ...figures]);
 }
 
 function link(from: LinkEnd, to: LinkEnd): string {

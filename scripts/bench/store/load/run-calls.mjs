@@ -23,8 +23,8 @@ import {
  * @property {number} inFlight number of concurrent calls in total
  * @property {Readonly<Partial<Record<CallKind, number>>>} mix weights
  * @property {import("./requests.mjs").Keys} keys
- * @property {"random" | "sequential" | "own"} order how a call's key is chosen; `own`: each
- * concurrent call always uses the same key
+ * @property {"random" | "sequential" | "scattered" | "own"} order how a call's key is chosen;
+ * `scattered`: each key once, far from the last one; `own`: each concurrent call always uses the same key
  * @property {number} valueBytes
  * @property {number} [seed] start of the random choices, above 0; default: the same in each run
  * @property {number} [seconds] time during which new calls start
@@ -47,6 +47,8 @@ import {
 const STREAMS_MAX = 100;
 /** Maximum number of different error texts that are kept. */
 const REFUSALS_MAX = 20;
+/** A step that reaches every key, because it divides no usual number of keys. */
+const SCATTER_PRIME = 15_485_863;
 
 /** @param {CallsJob} job @returns {Promise<CallsResult>} */
 export async function runCalls(job) {
@@ -135,7 +137,8 @@ class CallLoop {
   key(caller) {
     const { order, keys } = this.#job;
     if (order === "own") return caller;
-    return order === "random" ? this.#chance.below(keys.count) : (this.#begun - 1) % keys.count;
+    if (order === "random") return this.#chance.below(keys.count);
+    return ((this.#begun - 1) * (order === "scattered" ? SCATTER_PRIME : 1)) % keys.count;
   }
 
   /** @param {CallKind} kind @param {string | undefined} refusal @param {number} ms */

@@ -1,6 +1,7 @@
 // @ts-check
 /** All loads in the order of the report. */
 import { CALL_LOADS } from "./call-loads.mjs";
+import { CONDITION_LOADS } from "./condition-loads.mjs";
 import { GENERATOR_CHECKS } from "./generator-checks.mjs";
 import { FAILOVER_LOADS } from "./failover-loads.mjs";
 import { FILLED_LOADS } from "./filled-loads.mjs";
@@ -18,6 +19,7 @@ export const ALL_LOADS = [
   ...WATCH_LOADS,
   ...FAILOVER_LOADS,
   ...LARGE_LOADS,
+  ...CONDITION_LOADS,
   ...FILLED_LOADS,
   ...STALL_LOADS,
   ...GENERATOR_CHECKS,
@@ -25,11 +27,15 @@ export const ALL_LOADS = [
 
 /**
  * The loads that the flags select. Throws if a word matches no load.
- * @param {readonly Load[]} all
+ * @param {readonly Load[]} offered
  * @param {{ only: readonly string[], stalls: boolean, checkGenerator: boolean }} flags
  */
-export function chooseLoads(all, { only, stalls, checkGenerator }) {
+export function chooseLoads(offered, { only, stalls, checkGenerator }) {
   if (checkGenerator) return GENERATOR_CHECKS;
+  // These loads need root and much time, so a word such as "put" does not select them.
+  const all = offered.filter(
+    ({ conditions }) => !conditions || only.some((word) => word.startsWith("conditions")),
+  );
   if (only.length === 0) {
     return all.filter(({ suite }) => suite !== "filled" && (stalls || suite !== "stalls"));
   }

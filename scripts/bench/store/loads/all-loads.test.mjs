@@ -10,7 +10,7 @@ describe("chooseLoads()", () => {
   it("selects the stalls only with --stalls, and the filled store only by name", () => {
     expect(names({}).filter((name) => name.startsWith("stalls"))).toEqual([]);
     expect(names({ stalls: true })).toEqual(
-      ALL_LOADS.map(({ name }) => name).filter((name) => !name.startsWith("filled")),
+      ALL_LOADS.map(({ name }) => name).filter((name) => !/^(filled|conditions)/.test(name)),
     );
   });
 

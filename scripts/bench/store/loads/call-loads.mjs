@@ -153,12 +153,13 @@ export async function ensureKeys(cluster, context, keys) {
 }
 
 /**
- * Puts every key once, in order.
+ * Puts every key once.
  * @param {Cluster} cluster
  * @param {Context} context
  * @param {import("../load/requests.mjs").Keys} keys
+ * @param {"sequential" | "scattered"} order
  */
-export async function putAll(cluster, { generator, valueBytes, say }, keys) {
+export async function putAll(cluster, { generator, valueBytes, say }, keys, order = "sequential") {
   const { endpoint } = await leaderOf(cluster);
   if (keys.count >= TOLD_KEYS) say(`${cluster.kind}: putting ${keys.count} keys`);
   /** @type {CallsJob} */
@@ -168,7 +169,7 @@ export async function putAll(cluster, { generator, valueBytes, say }, keys) {
     inFlight: 1_000,
     mix: { put: 1 },
     keys,
-    order: "sequential",
+    order,
     valueBytes,
     requests: keys.count,
   };

@@ -30,6 +30,7 @@
  * @property {string} title for readers
  * @property {SuiteName} suite
  * @property {readonly number[] | undefined} [members] cluster sizes on which it runs; default: all
+ * @property {import("../../shared/slow-places.mjs").Conditions} [conditions] the same in a whole suite
  * @property {readonly Figure[]} figures
  * @property {boolean} [once] runs one round without a warm-up
  * @property {boolean} [isCold] runs without a warm-up
@@ -38,7 +39,7 @@
  * @property {(cluster: Cluster, context: Context) => Promise<Measurement>} run rejects if a figure
  * would be wrong
  *
- * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | "stalls"} SuiteName loads of one suite
+ * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | "stalls" | `conditions ${string}`} SuiteName loads of one suite
  *   run on the same clusters
  * @typedef {import("../../shared/clusters.mjs").Cluster} Cluster
  */
@@ -48,13 +49,14 @@ export const GOAL_MEMBERS = 3;
 
 /**
  * Member flags that differ between suites. `snapshotCount` is the number of log entries between two
- * snapshots of the store. It has etcd 3.4's default, but is lower in the suite that measures
- * snapshots.
+ * snapshots of the store. It has etcd 3.4's default, but today's default on slow links and disks, and
+ * is lower in the suite that measures snapshots.
  * @typedef {{ snapshotCount: number, logLevel: "error" | "info" }} SuiteFlags
- * @type {{ standard: SuiteFlags, stalls: SuiteFlags }}
+ * @type {{ standard: SuiteFlags, conditions: SuiteFlags, stalls: SuiteFlags }}
  */
 export const SUITE_FLAGS = {
   standard: { snapshotCount: 100_000, logLevel: "error" },
+  conditions: { snapshotCount: 10_000, logLevel: "error" },
   stalls: { snapshotCount: 5_000, logLevel: "info" },
 };
 

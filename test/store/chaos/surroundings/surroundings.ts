@@ -3,11 +3,10 @@
  * through a page of shared memory. The same page shows whether the faults took effect. Needs Linux
  * with glibc.
  */
-import { execFileSync } from "node:child_process";
 import { closeSync, openSync, readFileSync, truncateSync, writeFileSync, writeSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
-import { repositoryRoot } from "../../../support/repository-root.js";
+import { compileC } from "./compile-c.js";
 import { completeBytes } from "./unsynced-writes.js";
 
 /** The 64-bit fields of `struct control`, in the same order. */
@@ -26,16 +25,19 @@ const PAGE_BYTES = 4096;
 export type Switch = (typeof SWITCHES)[number];
 export type Counter = (typeof COUNTERS)[number];
 
+/** The usual duration of a disk's operations, without a fault. */
+export interface DiskSpeed {
+  readonly syncMs: number;
+  readonly readMs: number;
+}
+
 /** The error code of a failing disk. */
 export const EIO: number = constants.errno.EIO;
 
 /** Compiles the library into `folder`. Throws with the error output of the compiler. */
 export function buildFaultLibrary(folder: string): string {
-  const library = join(folder, "surroundings.so");
-  const source = join(repositoryRoot(), "test/store/chaos/surroundings/surroundings.c");
-  const words = ["-O2", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o", library, source];
-  execFileSync("cc", [...words, "-ldl", "-lpthread"], { stdio: ["ignore", "ignore", "pipe"] });
-  return library;
+  const flags = ["-shared", "-fPIC", "-ldl", "-lpthread"];
+  return compileC("test/store/chaos/surroundings/surroundings.c", folder, flags);
 }
 
 export class SystemFaultControl {
@@ -65,7 +67,7 @@ export class SystemFaultControl {
    * Returns the command prefix for the next process. `env` preloads the library for the program that
    * it executes, not for itself.
    */
-  prepareLaunch(): readonly string[] {
+  prepareLaunch({ syncMs, readMs }: DiskSpeed = { syncMs: 0, readMs: 0 }): readonly string[] {
     // A kill may have cut the last record short, and the next process appends to the journal.
     truncateSync(this.journal, completeBytes(readFileSync(this.journal)));
     return [
@@ -74,6 +76,8 @@ export class SystemFaultControl {
       `SURROUNDINGS_CONTROL=${this.#control}`,
       `SURROUNDINGS_JOURNAL=${this.journal}`,
       `SURROUNDINGS_ROOT=${this.#root}`,
+      `SURROUNDINGS_SYNC_US=${Math.round(1_000 * syncMs)}`,
+      `SURROUNDINGS_READ_US=${Math.round(1_000 * readMs)}`,
     ];
   }
 
