@@ -16,11 +16,17 @@ import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
 import { StoreError } from "../src/errors/store-error.js";
 import {
   CompactionRequest,
+  Compare,
+  CompareResult,
+  CompareTarget,
+  DeleteRangeRequest,
+  MaintenanceService,
   SortOrder,
   KvService,
   PutRequest,
   RangeRequest,
   TxnRequest,
+  WatchResponse,
 } from "../src/gen/rpc.js";
 import { InternalRequest, RequestBatch } from "../src/gen/store.js";
 import { startMember } from "../src/member/member.js";
@@ -407,8 +413,6 @@ describe("a member with a slow disk", () => {
     ["previous values", "key.", 0, SCATTERED.length],
   ])("reads ahead for a watcher of %s", async (_, end, startRevision, expected) => {
     const { state, channel, expectOnlyReadsAhead } = await startCold();
-    // The placement of a watcher would read these pages on the main thread.
-    await channel.unary(kv.range, { ...ALL_KEYS, keysOnly: true });
     let events = 0;
     const sink: WatchSink = {
       isFull: false,
@@ -422,6 +426,57 @@ describe("a member with a slow disk", () => {
     );
     await Promise.all(SCATTERED.map((key) => channel.unary(kv.put, putOf(key))));
     await vi.waitFor(() => expect(events).toBe(expected), { timeout: 10_000 });
+    expectOnlyReadsAhead();
+  });
+
+  it("reads ahead for all slices of a deletion, and for its watcher's previous values", async () => {
+    const { state, channel, expectOnlyReadsAhead } = await startCold({ sliceKeys: 4 });
+    const sent = new Promise<Uint8Array>((resolve) => {
+      const sink: WatchSink = {
+        isFull: false,
+        offer: (_watcher, { bytes }) => (resolve(bytes), true),
+        flush: () => {},
+        onCompacted: () => {},
+      };
+      const range = { start: "key-", end: "key." };
+      const filters = { prevKv: true, noPut: false, noDelete: false };
+      state.watchable.create(new Watcher({ range, startRevision: 0, sink, ...filters }));
+    });
+    await channel.unary(kv.deleteRange, DeleteRangeRequest.create(ALL_KEYS));
+    const { events } = WatchResponse.decode(await sent);
+    expect(events.map(({ prevKv }) => prevKv && decodeUtf8(prevKv.value))).toEqual(
+      KEYS.map(valueOf),
+    );
+    expectOnlyReadsAhead();
+  });
+
+  it("reads ahead for a long comparison, and for the branch that was not predicted", async () => {
+    const { channel, expectOnlyReadsAhead } = await startCold({ sliceKeys: 4 });
+    const isBelow = Compare.create({
+      ...ALL_KEYS,
+      target: CompareTarget.VALUE,
+      result: CompareResult.LESS,
+      targetUnion: { kind: "value", value: encodeUtf8("key-200") },
+    });
+    const failure = SCATTERED.map((key) => ({
+      request: { kind: "requestPut" as const, value: { ...putOf(key), prevKv: true } },
+    }));
+    const { responses } = await channel.unary(
+      kv.txn,
+      TxnRequest.create({ compare: [isBelow], failure }),
+    );
+    expect(responses).toHaveLength(SCATTERED.length);
+    expectOnlyReadsAhead();
+  });
+
+  it.each(["hashKv", "snapshot"])("reads ahead for the method %s", async (name) => {
+    const { state, channel, expectOnlyReadsAhead } = await startCold();
+    await channel.unary(kv.compact, CompactionRequest.create({ revision: state.store.revision }));
+    const { hashKv, snapshot } = MaintenanceService.methods;
+    const answers: unknown[] = [];
+    if (name === "hashKv") answers.push(await channel.unary(hashKv, { revision: 0 }));
+    else for await (const part of channel.serverStream(snapshot, {})) answers.push(part);
+    expect(answers).not.toHaveLength(0);
     expectOnlyReadsAhead();
   });
 

@@ -7,7 +7,7 @@ import { Authorization } from "../auth/authorization.js";
 import { StoreError } from "../errors/store-error.js";
 import type { InternalRequest, Requester } from "../gen/store.js";
 import type { Change } from "../mvcc/change.js";
-import { isSteps, type Steps } from "../mvcc/steps.js";
+import { isSteps, type Steps, type Wait } from "../mvcc/steps.js";
 import { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import { KeyOperations } from "./key-operations.js";
 import {
@@ -50,7 +50,7 @@ export class Applier {
   apply(
     { request, requester }: InternalRequest,
     context: ApplyContext,
-  ): ApplyResult | Steps<ApplyResult> {
+  ): ApplyResult | Steps<ApplyResult, Wait> {
     if (!request) throw new Error("A log entry holds no request that this version knows");
     try {
       const work = this.#run(request, requester, context);
@@ -60,7 +60,7 @@ export class Applier {
     }
   }
 
-  *#applyInSteps(steps: Steps<ApplyResponse>): Steps<ApplyResult> {
+  *#applyInSteps(steps: Steps<ApplyResponse, Wait>): Steps<ApplyResult, Wait> {
     try {
       return this.#accept(yield* steps);
     } catch (error) {
@@ -87,7 +87,7 @@ export class Applier {
     { kind, value }: { readonly kind: Kind; readonly value: Requests[Kind] },
     requester: Requester | undefined,
     context: ApplyContext,
-  ): Responses[Kind] | Steps<Responses[Kind]> {
+  ): Responses[Kind] | Steps<Responses[Kind], Wait> {
     const type = REQUEST_TYPES[kind];
     const { auth, declarations } = this.#state;
     // An alarm is reported before a missing permission, as in etcd 3.6.

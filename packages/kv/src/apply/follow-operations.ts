@@ -28,7 +28,7 @@ import {
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { keyRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
 
@@ -51,7 +51,7 @@ export function* applyFollowStep(
   state: ReplicatedState,
   { step }: FollowStep,
   context: ApplyContext,
-): Steps<FollowResponse> {
+): Steps<FollowResponse, Wait> {
   if (!step) throw new Error("A log entry holds a copied change that this version does not know");
   return { header: undefined, outcome: yield* applyStep(state, step, context) };
 }
@@ -68,7 +68,7 @@ function* applyStep(
   state: ReplicatedState,
   step: NonNullable<FollowStep["step"]>,
   context: ApplyContext,
-): Steps<FollowOutcome> {
+): Steps<FollowOutcome, Wait> {
   const { store, declarations } = state;
   const { follow } = declarations;
   if (!follow || !declarations.isFollowing) return "stale";
@@ -98,12 +98,12 @@ function* applyRevision(
   state: ReplicatedState,
   { revision, events, leases, deletion }: CopiedRevision,
   context: ApplyContext,
-): Steps<FollowOutcome> {
+): Steps<FollowOutcome, Wait> {
   const { store, lessor, keys } = state;
   if (revision <= store.revision) return "applied";
   if (revision > store.revision + 1) return "stale";
   if (deletion) {
-    if (!fitsRange(store, deletion)) return "differs";
+    if (!(yield* store.reads.read(() => fitsRange(store, deletion)))) return "differs";
     yield* keys.deleteRange(
       DeleteRangeRequest.create({ key: deletion.key, rangeEnd: deletion.rangeEnd }),
     );
@@ -111,8 +111,9 @@ function* applyRevision(
   }
   if (!(yield* fitsKeys(state, events))) return "differs";
   for (const lease of leases) if (!lessor.get(lease.id)) grant(state, lease, context);
-  for (const { type, kv = KeyValue.create() } of events) {
+  for (const [at, { type, kv = KeyValue.create() }] of events.entries()) {
     const { key, value, lease } = kv;
+    yield readAhead(store, events, at) ?? 1;
     if (type === EventType.DELETE) yield* keys.deleteRange(DeleteRangeRequest.create({ key }));
     else keys.put(PutRequest.create({ key, value, lease }));
   }
@@ -120,29 +121,36 @@ function* applyRevision(
 }
 
 /** Whether each deletion has its key, and each put has the key's next version. */
-function* fitsKeys({ store }: ReplicatedState, events: readonly Event[]): Steps<boolean> {
+function* fitsKeys({ store }: ReplicatedState, events: readonly Event[]): Steps<boolean, Wait> {
   const versions = new Map<string, number>();
-  for (const { type, kv } of events) {
+  for (const [at, { type, kv }] of events.entries()) {
     if (!kv) return false;
+    yield readAhead(store, events, at) ?? 1;
     const key = toBinaryString(kv.key);
-    const before = versions.get(key) ?? store.get(key)?.version ?? 0;
+    const before = versions.get(key) ?? store.index.findExisting(key)?.version ?? 0;
     const isDeletion = type === EventType.DELETE;
     if (isDeletion ? before === 0 : kv.version !== before + 1) return false;
     versions.set(key, isDeletion ? 0 : kv.version);
-    yield 1;
   }
   return events.length > 0;
+}
+
+function readAhead(store: MvccStore, events: readonly Event[], at: number): Wait | undefined {
+  return store.reads.readAheadFrom(at, events.length, (next) => {
+    const kv = events[next]?.kv;
+    return kv && store.index.find(toBinaryString(kv.key));
+  });
 }
 
 function* applyRecords(
   state: ReplicatedState,
   { granted, revoked, users }: CopiedRecords,
   context: ApplyContext,
-): Steps<void> {
+): Steps<void, Wait> {
   const { store, lessor, auth } = state;
   for (const { id } of revoked) {
     // A lease with keys stays until the revision arrives in which the source deleted them.
-    if (lessor.get(id) && !store.leases.hasKeys(id))
+    if (lessor.get(id) && !(yield* store.reads.read(() => store.leases.hasKeys(id))))
       yield* revokeLease(state, LeaseRevocation.create({ id }), context);
   }
   for (const lease of granted) {

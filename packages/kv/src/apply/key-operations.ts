@@ -26,7 +26,8 @@ import { keyRange } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { endOf } from "../mvcc/revision.js";
 import { scanKeys } from "../mvcc/scan-keys.js";
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
+import { lookUpOp } from "./look-ups.js";
 import {
   isLargeDeletion,
   isLargeTxn,
@@ -55,7 +56,7 @@ export class KeyOperations {
   *deleteRange(
     request: DeleteRangeRequest,
     postpones: boolean = isLargeDeletion(request),
-  ): Steps<PostponedResponse<DeleteRangeResponse>> {
+  ): Steps<PostponedResponse<DeleteRangeResponse>, Wait> {
     const store = this.#store;
     store.operations.deletes++;
     const { start, end } = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
@@ -71,12 +72,15 @@ export class KeyOperations {
     return postponed ? { ...response, postponed } : response;
   }
 
-  *txn(request: TxnRequest): Steps<TxnResponse> {
+  *txn(request: TxnRequest): Steps<TxnResponse, Wait> {
     if (isReadOnlyTxn(request)) return yield* this.evaluateReadOnly(request);
     const path = yield* chooseTxnPath(this.#store, request);
-    this.#checkTxn(request, path);
+    yield* this.#checkTxn(request, path);
     const postpones = isLargeTxn(request);
-    return yield* runTxn(request, path, (op) => this.#runOp(op, postpones));
+    return yield* runTxn(request, path, {
+      readAhead: (ops, at) => this.#readAhead(ops, at, postpones),
+      run: (op) => this.#runOp(op, postpones),
+    });
   }
 
   /**
@@ -86,11 +90,21 @@ export class KeyOperations {
   *evaluateReadOnly(
     request: TxnRequest,
     { hidden }: Pick<RangeOptions, "hidden"> = {},
-  ): Steps<TxnResponse> {
+  ): Steps<TxnResponse, Wait> {
     const latest = this.#store.revision;
     const path = yield* chooseTxnPath(this.#store, request);
     const postpones = isLargeTxn(request);
-    return yield* runTxn(request, path, (op) => this.#runRead(op, postpones, { latest, hidden }));
+    return yield* runTxn(request, path, {
+      readAhead: (ops, at) => this.#readAhead(ops, at, postpones),
+      run: (op) => this.#runRead(op, postpones, { latest, hidden }),
+    });
+  }
+
+  #readAhead(ops: readonly RequestOp[], at: number, postpones: boolean): Wait | undefined {
+    const store = this.#store;
+    return store.reads.readAheadFrom(at, ops.length, (next) =>
+      lookUpOp(store, ops[next]?.request, postpones),
+    );
   }
 
   /** The revision that includes the earlier operations of the current transaction. */
@@ -104,7 +118,9 @@ export class KeyOperations {
 
   #checkPutKey({ key, ignoreValue, ignoreLease }: PutRequest): void {
     if (!ignoreValue && !ignoreLease) return;
-    if (!this.#store.get(toBinaryString(key))) throw new StoreError("keyNotFound");
+    const { index, revision } = this.#store;
+    if (!index.findExisting(toBinaryString(key), endOf(revision)))
+      throw new StoreError("keyNotFound");
   }
 
   #put(request: PutRequest): PutResponse {
@@ -131,13 +147,14 @@ export class KeyOperations {
    * Checks the whole transaction in advance, because no operation may fail once the first one has
    * run. If there are several errors, reports the one that etcd finds first.
    */
-  #checkTxn(request: TxnRequest, path: TxnPath): void {
+  *#checkTxn(request: TxnRequest, path: TxnPath): Steps<void, Wait> {
     const ops = flattenChosenOps(request, path);
     if (ops.length > 1) this.#store.operations.txns++;
     // The first operation with an error determines the answer, as in etcd 3.6.
-    for (const { request: op } of ops) {
+    for (const [at, { request: op }] of ops.entries()) {
       if (op?.kind === "requestRange") this.#store.readRevision(op.value.revision);
       if (op?.kind !== "requestPut") continue;
+      if (op.value.ignoreValue || op.value.ignoreLease) yield this.#readAhead(ops, at, true) ?? 0;
       this.#checkPutKey(op.value);
       this.#checkPutLease(op.value);
     }
@@ -146,7 +163,7 @@ export class KeyOperations {
   #runOp(
     op: NonNullable<RequestOp["request"]>,
     postpones: boolean,
-  ): ResponseOp | Steps<ResponseOp> {
+  ): ResponseOp | Steps<ResponseOp, Wait> {
     switch (op.kind) {
       case "requestRange":
         return answer("responseRange", this.#withHeader(this.#rangeInTxn(op.value, postpones)));
@@ -161,7 +178,7 @@ export class KeyOperations {
     }
   }
 
-  *#runDeletion(request: DeleteRangeRequest, postpones: boolean): Steps<ResponseOp> {
+  *#runDeletion(request: DeleteRangeRequest, postpones: boolean): Steps<ResponseOp, Wait> {
     const response = yield* this.deleteRange(request, postpones);
     return answer("responseDeleteRange", this.#withHeader(response));
   }

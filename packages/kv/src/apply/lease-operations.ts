@@ -4,7 +4,7 @@ import { type LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeResponse } from 
 import { LeaseRecord, type LeaseRevocation } from "../gen/store.js";
 import { leaseKey } from "../mvcc/backend.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import type { ApplyContext, ReplicatedState } from "./request-types.js";
 import { scanLease } from "../mvcc/scan-keys.js";
 
@@ -29,7 +29,7 @@ export function* revokeLease(
   state: ReplicatedState,
   request: LeaseRevocation,
   { term }: ApplyContext,
-): Steps<LeaseRevokeResponse> {
+): Steps<LeaseRevokeResponse, Wait> {
   if (request.checkpoints.length > 0) return storeCheckpoints(state, request, term);
   const { store, lessor, backend } = state;
   const { id, expiredInTerm } = request;

@@ -1,6 +1,7 @@
 /**
  * Dry runs of requests (mvcc/disk-reads.ts). Each function asks for the pages and blocks that its
- * request would need in the current state. A large deletion or comparison gets only its first slice.
+ * request would need in the current state. A large deletion or comparison gets only its first slice,
+ * and waits for the later ones while it is applied.
  */
 import {
   type Compare,
@@ -8,6 +9,7 @@ import {
   type DeleteRangeRequest,
   type PutRequest,
   type RangeRequest,
+  type RequestOp,
   type TxnRequest,
 } from "../gen/rpc.js";
 import type { InternalRequest } from "../gen/store.js";
@@ -44,22 +46,24 @@ export function lookUpTxn(
   txn: TxnRequest,
   postpones: boolean = isLargeTxn(txn),
 ): void {
-  const { reads, index, revision } = store;
+  const { reads, revision } = store;
   for (const compare of txn.compare) {
     reads.attempt(() => lookUpKeys(store, compare, compare.target === CompareTarget.VALUE));
   }
   const isLikelyTrue = (compare: Compare): boolean =>
     compare.rangeEnd.length > 0 || compareKey(store, compare, revision);
   for (const { request: op } of txn.compare.every(isLikelyTrue) ? txn.success : txn.failure) {
-    reads.attempt(() => {
-      if (op?.kind === "requestPut") lookUpPut(store, op.value);
-      else if (op?.kind === "requestTxn") lookUpTxn(store, op.value, postpones);
-      else if (op?.kind === "requestDeleteRange") lookUpDeletion(store, op.value, postpones);
-      else if (op && postpones) index.countLive(rangeOf(op.value));
-      // range.ts also reads the values that it leaves out.
-      else if (op) lookUpRange(store, { ...op.value, keysOnly: false });
-    });
+    reads.attempt(() => lookUpOp(store, op, postpones));
   }
+}
+
+export function lookUpOp(store: MvccStore, op: RequestOp["request"], postpones: boolean): void {
+  if (op?.kind === "requestPut") lookUpPut(store, op.value);
+  else if (op?.kind === "requestTxn") lookUpTxn(store, op.value, postpones);
+  else if (op?.kind === "requestDeleteRange") lookUpDeletion(store, op.value, postpones);
+  else if (op && postpones) store.index.countLive(rangeOf(op.value));
+  // range.ts also reads the values that it leaves out.
+  else if (op) lookUpRange(store, { ...op.value, keysOnly: false });
 }
 
 function lookUpPut(store: MvccStore, { key, prevKv, ignoreValue, ignoreLease }: PutRequest): void {

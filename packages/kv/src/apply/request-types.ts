@@ -47,7 +47,7 @@ import {
 import type { Lessor } from "../lease/lessor.js";
 import type { Backend } from "../mvcc/backend.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import {
   applyFollowStep,
@@ -141,7 +141,7 @@ export interface RequestType<Request, Response> {
     state: ReplicatedState,
     request: Request,
     context: ApplyContext,
-  ) => Response | Steps<Response>;
+  ) => Response | Steps<Response, Wait>;
 }
 
 const OPEN: MethodAccess = { needs: "per-request", isOpen: true, alsoOn: [] };

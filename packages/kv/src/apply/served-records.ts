@@ -14,7 +14,7 @@ import type { Lessor } from "../lease/lessor.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { scanLease } from "../mvcc/scan-keys.js";
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 
 /**
  * Maximum number of records. Each member runs one comparison at a time, so this is more than
@@ -36,7 +36,7 @@ interface ChecksummedState {
 export class ChecksumRecords {
   readonly #records = new Map<number, ChecksumRecord>();
 
-  *record(comparisonId: number, { store, lessor, auth }: ChecksummedState): Steps<void> {
+  *record(comparisonId: number, { store, lessor, auth }: ChecksummedState): Steps<void, Wait> {
     this.#records.set(comparisonId, {
       revision: store.revision,
       keyCount: store.index.countLive({ start: "", end: undefined }),
@@ -54,7 +54,7 @@ export class ChecksumRecords {
 }
 
 /** Uses a sum, because earlier releases keep a lease's keys in any order. */
-function* leasesChecksum(store: MvccStore, lessor: Lessor): Steps<number> {
+function* leasesChecksum(store: MvccStore, lessor: Lessor): Steps<number, Wait> {
   let sum = 0;
   for (const { id, ttlSeconds } of lessor.all()) {
     const ofLease = crc32c(encodeUtf8(`${id} ${ttlSeconds}`));

@@ -20,7 +20,7 @@ import type { IndexEntry } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { endOf } from "../mvcc/revision.js";
 import { scanKeys } from "../mvcc/scan-keys.js";
-import { isSteps, type Steps } from "../mvcc/steps.js";
+import { isSteps, type Steps, type Wait } from "../mvcc/steps.js";
 
 /**
  * The branch chosen for a transaction. Also holds the paths of the transactions nested in that
@@ -33,10 +33,12 @@ export interface TxnPath {
 
 const NONE_NESTED: ReadonlyMap<number, TxnPath> = new Map();
 
-export function* chooseTxnPath(store: MvccStore, request: TxnRequest): Steps<TxnPath> {
+export function* chooseTxnPath(store: MvccStore, request: TxnRequest): Steps<TxnPath, Wait> {
   const { revision } = store;
   let succeeded = true;
-  for (const compare of request.compare) {
+  const lookUp = (at: number): void => lookUpCompare(store, request.compare[at] as Compare); // In range.
+  for (const [at, compare] of request.compare.entries()) {
+    yield store.reads.readAheadFrom(at, request.compare.length, lookUp) ?? 0;
     succeeded =
       compare.rangeEnd.length === 0
         ? compareKey(store, compare, revision)
@@ -69,20 +71,29 @@ function chosenOps(request: TxnRequest, path: TxnPath): readonly RequestOp[] {
   return path.succeeded ? request.success : request.failure;
 }
 
-/** Runs the chosen branch. `run` executes every operation that is not a nested transaction. */
+interface OpRunner {
+  /** Fetches what the operation at a position needs. Returns undefined if there is nothing to wait for. */
+  readonly readAhead: (ops: readonly RequestOp[], at: number) => Wait | undefined;
+  /** Executes an operation that is not a nested transaction. */
+  readonly run: (op: NonNullable<RequestOp["request"]>) => ResponseOp | Steps<ResponseOp, Wait>;
+}
+
+/** Runs the chosen branch. */
 export function* runTxn(
   request: TxnRequest,
   path: TxnPath,
-  run: (op: NonNullable<RequestOp["request"]>) => ResponseOp | Steps<ResponseOp>,
-): Steps<TxnResponse> {
+  runner: OpRunner,
+): Steps<TxnResponse, Wait> {
   const responses: ResponseOp[] = [];
-  for (const { request: op } of chosenOps(request, path)) {
+  const ops = chosenOps(request, path);
+  for (const { request: op } of ops) {
     const inner = path.nested.get(responses.length);
     if (op?.kind === "requestTxn" && inner) {
-      const value = yield* runTxn(op.value, inner, run);
+      const value = yield* runTxn(op.value, inner, runner);
       responses.push({ response: { kind: "responseTxn", value } });
     } else {
-      const work = op ? run(op) : { response: undefined };
+      yield runner.readAhead(ops, responses.length) ?? 0;
+      const work = op ? runner.run(op) : { response: undefined };
       responses.push(isSteps(work) ? yield* work : work);
     }
   }
@@ -114,6 +125,12 @@ export function isSerializableTxn({ success, failure }: TxnRequest): boolean {
   );
 }
 
+/** The dry run of a single key's comparison. A scan reads ahead by itself. */
+function lookUpCompare({ index, log }: MvccStore, { key, rangeEnd, target }: Compare): void {
+  const entry = rangeEnd.length === 0 ? index.findExisting(toBinaryString(key)) : undefined;
+  if (entry && target === CompareTarget.VALUE) log.want(entry);
+}
+
 export function compareKey(store: MvccStore, compare: Compare, revision: number): boolean {
   const entry = store.index.findExisting(toBinaryString(compare.key), endOf(revision));
   return evaluateCompareOn(store, compare, entry);
@@ -123,11 +140,12 @@ export function compareKey(store: MvccStore, compare: Compare, revision: number)
  * Whether all keys of the range satisfy the comparison. If the range contains no key, the
  * comparison is evaluated for a missing key.
  */
-function* compareRange(store: MvccStore, compare: Compare, revision: number): Steps<boolean> {
+function* compareRange(store: MvccStore, compare: Compare, revision: number): Steps<boolean, Wait> {
   let all = true;
   let any = false;
   const keys = keyRange(toBinaryString(compare.key), toBinaryString(compare.rangeEnd));
-  yield* scanKeys(store, { ...keys, revision }, (entry) => {
+  const readsValues = compare.target === CompareTarget.VALUE;
+  yield* scanKeys(store, { ...keys, revision, readsValues }, (entry) => {
     any = true;
     all = evaluateCompareOn(store, compare, entry);
     return !all;

@@ -19,7 +19,7 @@ import type { Lessor } from "../lease/lessor.js";
 import { revisionBytes, encodeBucketEntry } from "../mvcc/etcd-key-bucket.js";
 import { visitRetainedVersions } from "../mvcc/kept-versions.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { END_OF_TURN, type Steps } from "../mvcc/steps.js";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
 import type { KvStateMachine } from "../state/kv-state-machine.js";
 import type { StepDriver } from "../state/step-driver.js";
 import type { BucketSource, Pair } from "./bolt/write-database.js";
@@ -106,11 +106,15 @@ async function* versionPairs(
   const steps = visitRetainedVersions(store, range, (version) => {
     pairs.push(encodeBucketEntry(version));
   });
-  // One step per run, because the client sets the pace.
-  function* readStep(): Steps<boolean> {
-    yield END_OF_TURN;
-    check();
-    return steps.next().done === true;
+  // One turn's versions per run, because the client sets the pace.
+  function* readStep(): Steps<boolean, Wait> {
+    for (let yielded: number | Wait = END_OF_TURN; ;) {
+      yield yielded;
+      check();
+      const step = steps.next();
+      if (step.done || step.value === END_OF_TURN) return step.done === true;
+      yielded = step.value;
+    }
   }
   while (!(await driver.run(readStep()))) yield pairs.splice(0);
   yield pairs;

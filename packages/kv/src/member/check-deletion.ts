@@ -9,6 +9,45 @@ import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { KeyIndex } from "../mvcc/keys/key-index.js";
 import { fitsDeletion, type HeapUse } from "../upkeep/heap-use.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
+
+interface CheckedState {
+  readonly store: MvccStore;
+  readonly heap: HeapUse;
+  readonly medium: { readonly space?: DiskBudget | undefined };
+}
+
+/** Whether no lease can have too many keys. Reads nothing from the disk. */
+export function allLeasesFit({ store, heap }: CheckedState): boolean {
+  return fitsDeletion(store.leases.totals, heap);
+}
+
+/** Calls `write` if the heap and the disk have room for the deletions, and for the expiry of the leases in `puts`. */
+export function* writeIfDeletionsFit<T>(
+  {
+    deletions = [],
+    puts,
+  }: {
+    readonly deletions?: readonly DeleteRangeRequest[];
+    readonly puts?: PutRequest | TxnRequest;
+  },
+  state: CheckedState,
+  write: () => PromiseLike<T>,
+): Steps<PromiseLike<T>, Wait> {
+  const { store, heap, medium } = state;
+  const { reads } = store;
+  if (puts && !allLeasesFit(state)) yield* checkLeasesFit(puts, state);
+  if (deletions.length === 0) return write();
+  const lookUp = (): void => {
+    for (const one of deletions) reads.attempt(() => totalsOf([one], store.index));
+  };
+  yield* reads.read(() => checkDeletionsFit(deletions, { index: store.index, heap }), lookUp);
+  const { space } = medium;
+  const all = store.index.totalsOf({ start: "", end: undefined });
+  if (!space || space.isAmple(tombstoneBytesOf(all))) return write();
+  const totals = yield* reads.read(() => totalsOf(deletions, store.index), lookUp);
+  return deleteIfDiskHasRoom(tombstoneBytesOf(totals), space, write);
+}
 
 /** Returns the deletions of ranges in all branches of a transaction. */
 export function rangeDeletionsIn({ success, failure }: TxnRequest): DeleteRangeRequest[] {
@@ -43,14 +82,12 @@ export function checkDeletionsFit(
 }
 
 /** Throws if a put names a lease with more keys than one deletion may have. Its expiry cannot be refused. */
-export function checkLeasesFit(
+function* checkLeasesFit(
   write: PutRequest | TxnRequest,
-  { store, heap }: { readonly store: MvccStore; readonly heap: HeapUse },
-): void {
-  // During a replacement, the index cannot be read. The limit leaves room for the puts of that moment.
-  if (fitsDeletion(store.leases.totals, heap) || !store.phase.canRead) return;
+  { store, heap }: CheckedState,
+): Steps<void, Wait> {
   for (const id of new Set(leasesIn(write))) {
-    if (fitsDeletion(store.leases.totalsOf(id), heap)) continue;
+    if (fitsDeletion(yield* store.reads.read(() => store.leases.totalsOf(id)), heap)) continue;
     throw new RpcError(
       StatusCode.invalidArgument,
       `lease: ${id.toString(16)} has too many keys, expected no more than one request may delete; use several leases`,
@@ -69,15 +106,11 @@ function leasesIn(write: PutRequest | TxnRequest): bigint[] {
  * Calls `write` if the disk has room for the tombstones. Puts leave that room, so a deletion is
  * refused only if something else has filled the disk.
  */
-export function deleteIfDiskHasRoom<T>(
-  deletions: readonly DeleteRangeRequest[],
-  { index, space }: { readonly index: KeyIndex; readonly space: DiskBudget | undefined },
+function deleteIfDiskHasRoom<T>(
+  bytes: number,
+  space: DiskBudget,
   write: () => PromiseLike<T>,
 ): PromiseLike<T> {
-  if (!space || space.isAmple(tombstoneBytesOf(index.totalsOf({ start: "", end: undefined })))) {
-    return write();
-  }
-  const bytes = tombstoneBytesOf(totalsOf(deletions, index));
   return space.measure().then(() => {
     if (bytes <= space.cureBytesMax) return space.keepFor(bytes, write);
     throw new RpcError(

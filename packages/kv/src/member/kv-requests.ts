@@ -44,17 +44,12 @@ import {
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
 import type { KeyRange } from "../mvcc/key-range.js";
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
 import type { StepDriver } from "../state/step-driver.js";
 import type { HeapUse } from "../upkeep/heap-use.js";
-import {
-  checkDeletionsFit,
-  checkLeasesFit,
-  deleteIfDiskHasRoom,
-  rangeDeletionsIn,
-} from "./check-deletion.js";
+import { allLeasesFit, rangeDeletionsIn, writeIfDeletionsFit } from "./check-deletion.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange } from "./large-range.js";
@@ -116,14 +111,16 @@ export class KvRequests implements KvApi {
   put(request: PutRequest, caller?: Caller): PromiseLike<PutResponse> {
     validatePut(request);
     this.#guardedKeysFor(caller)?.checkPut(request);
-    if (request.lease !== 0n) checkLeasesFit(request, this.#parts);
-    return this.#parts.log.propose("put", request, caller, caller?.encodedRequest);
+    const write = (): PromiseLike<PutResponse> =>
+      this.#parts.log.propose("put", request, caller, caller?.encodedRequest);
+    if (request.lease === 0n || allLeasesFit(this.#parts)) return write();
+    return this.#whenDeletable({ puts: request }, write);
   }
 
   deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer> {
     validateDeleteRange(request);
     if (request.rangeEnd.length === 0) return this.#delete(request, caller);
-    return this.#whenDeletable([request], () => this.#delete(request, caller));
+    return this.#whenDeletable({ deletions: [request] }, () => this.#delete(request, caller));
   }
 
   #delete(request: DeleteRangeRequest, caller: Caller | undefined): PromiseLike<DeleteRangeAnswer> {
@@ -141,10 +138,12 @@ export class KvRequests implements KvApi {
         this.#parts.store.phase.whenReadable(() => this.#readTxn(request, hidden, caller));
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
-    checkLeasesFit(request, this.#parts);
     const deletions = rangeDeletionsIn(request);
-    if (deletions.length === 0) return this.#writeTxn(request, hidden, caller);
-    return this.#whenDeletable(deletions, () => this.#writeTxn(request, hidden, caller));
+    if (deletions.length === 0 && allLeasesFit(this.#parts))
+      return this.#writeTxn(request, hidden, caller);
+    return this.#whenDeletable({ deletions, puts: request }, () =>
+      this.#writeTxn(request, hidden, caller),
+    );
   }
 
   #readTxn(
@@ -168,7 +167,7 @@ export class KvRequests implements KvApi {
     request: TxnRequest,
     hidden: KeyRange | undefined,
     caller: Caller | undefined,
-  ): Steps<TxnAnswer | Promise<TxnAnswer>> {
+  ): Steps<TxnAnswer | Promise<TxnAnswer>, Wait> {
     const header = this.#parts.header();
     const evaluated = yield* this.#parts.applier.keys.evaluateReadOnly(request, { hidden });
     const response = { ...evaluated, header };
@@ -176,14 +175,12 @@ export class KvRequests implements KvApi {
   }
 
   #whenDeletable<T>(
-    deletions: readonly DeleteRangeRequest[],
+    checked: Parameters<typeof writeIfDeletionsFit>[0],
     write: () => PromiseLike<T>,
   ): PromiseLike<T> {
-    const { store, heap, medium } = this.#parts;
-    return store.phase.whenReadable(() => {
-      checkDeletionsFit(deletions, { index: store.index, heap });
-      return deleteIfDiskHasRoom(deletions, { index: store.index, space: medium.space }, write);
-    });
+    const steps = writeIfDeletionsFit(checked, this.#parts, write);
+    // The driver flattens a promise of a promise.
+    return this.#parts.driver.run<PromiseLike<T>>(steps) as PromiseLike<T>;
   }
 
   #writeTxn(

@@ -16,8 +16,6 @@ export interface ReadLimits {
 
 /** Maximum size of an answer, as in etcd. */
 export const ANSWER_BYTES_MAX: number = 2 ** 31 - 1;
-/** Time that a range may use in one turn. Concurrent ranges use separate turns. */
-const TURN_MS = 2;
 
 /** Resolves with true after the cursor's last step. Rejects if a step fails or a limit is exceeded. */
 export async function finishRange(
@@ -26,7 +24,7 @@ export async function finishRange(
   limits: ReadLimits,
 ): Promise<boolean> {
   try {
-    return await driver.run(stepsOf(cursor, limits), { signal: limits.signal, turnMs: TURN_MS });
+    return await driver.run(stepsOf(cursor, limits), { signal: limits.signal });
   } finally {
     cursor.close();
   }

@@ -21,8 +21,8 @@ export class StoredChange implements Change {
   readonly key: string;
   readonly type: number;
   readonly revision: number;
-  readonly #place: VersionLocation;
-  #bytes: Uint8Array | undefined;
+  readonly #source: VersionLocation["source"];
+  readonly #position: number;
 
   constructor(
     key: string,
@@ -32,18 +32,17 @@ export class StoredChange implements Change {
     this.key = key;
     this.type = type;
     this.revision = revision;
-    this.#place = place;
+    this.#source = place.source;
+    this.#position = place.position;
   }
 
-  /** Created on demand, because most changes have no watcher. */
+  /** Not kept, because a view takes more heap than the change itself. */
   get bytes(): Uint8Array {
-    this.#bytes ??= this.#place.source.at(this.#place.position);
-    return this.#bytes;
+    return this.#source.at(this.#position);
   }
 
   get byteLength(): number {
-    const { source } = this.#place;
-    return this.#bytes?.length ?? source.byteLength / source.count;
+    return this.#source.byteLength / this.#source.count;
   }
 
   get event(): Event {

@@ -21,10 +21,12 @@ export function* changesOfKeys(
   range: KeyRange,
   from: number,
 ): Generator<Change> {
-  for (const entry of entriesOfKeys(index, range, from)) {
-    const type = changeType(entry.version);
-    yield new StoredChange(entry.key, { type, revision: entry.main }, log.locationOf(entry));
-  }
+  for (const entry of entriesOfKeys(index, range, from)) yield readChange(log, entry);
+}
+
+export function readChange(log: VersionLog, entry: IndexEntry): Change {
+  const type = changeType(entry.version);
+  return new StoredChange(entry.key, { type, revision: entry.main }, log.locationOf(entry));
 }
 
 /** Like `changesOfKeys`, without the values. */

@@ -71,7 +71,10 @@ export class CleanUp {
     }
     const walk = this.#walk;
     if (walk && this.#isWalking) {
-      this.#continueWalk(walk, versionsMax, (entry) => this.#markSuperseded(entry, walk));
+      const hadDryRun = this.#data.log.reads.isSlow;
+      this.#continueWalk(walk, versionsMax, (entry) =>
+        this.#markSuperseded(entry, walk, hadDryRun),
+      );
       return 0;
     }
     if (!cleaner.sweep(versionsMax)) return 0;
@@ -127,30 +130,44 @@ export class CleanUp {
     this.#walk = { target: compactRevision, next: { main: this.cleanedRevision, sub: 0 } };
   }
 
-  #continueWalk(walk: Walk, versionsMax: number, visit: (entry: BlockEntry) => void): void {
+  /** `visit` returns false to stop before its block. */
+  #continueWalk(
+    walk: Walk,
+    versionsMax: number,
+    visit: (entry: BlockEntry) => boolean | void,
+  ): void {
     const { directory } = this.#data.log;
     for (let cost = 0; walk.next && cost < versionsMax;) {
       const from = walk.next;
       const entry = directory.find(from) ?? directory.after(from);
       const isDue = entry?.supersedes === true && entry.first.main <= walk.target;
-      if (isDue) visit(entry);
+      if (isDue && visit(entry) === false) return;
       cost += isDue ? entry.count : SKIP_COST;
       const next = entry && directory.after(entry.first)?.first;
       walk.next = next && next.main <= walk.target ? next : undefined;
     }
   }
 
-  #markSuperseded(entry: BlockEntry, walk: Walk): void {
+  /** Returns false, and marks nothing, if the disk turns out to be slow in a step without a dry run. */
+  #markSuperseded(entry: BlockEntry, walk: Walk, hadDryRun: boolean): boolean {
     const { log, index } = this.#data;
     const { target } = walk;
-    forEachSuperseding(log.heldBlock(entry) ?? log.read(entry), walk, (key, revision, head) => {
-      const { main } = revision;
-      const previous = index.find(key, justBefore(revision));
-      if (previous && previous.main < target) this.#cleaner.markDead(previous);
-      // A key that has left a lease has one entry for joining, and one for leaving.
-      if (previous?.lease && previous.lease !== head.lease) this.#deadLeaseEntries += 2;
-      if (head.version === 0 && main < target) this.#cleaner.markDead(revision);
-    });
+    const dead: Revision[] = [];
+    let deadLeaseEntries = 0;
+    const findDead = (): void =>
+      forEachSuperseding(log.heldBlock(entry) ?? log.read(entry), walk, (key, revision, head) => {
+        const { main } = revision;
+        const previous = index.find(key, justBefore(revision));
+        if (previous && previous.main < target) dead.push(previous);
+        // A key that has left a lease has one entry for joining, and one for leaving.
+        if (previous?.lease && previous.lease !== head.lease) deadLeaseEntries += 2;
+        if (head.version === 0 && main < target) dead.push(revision);
+      });
+    if (hadDryRun) findDead();
+    else if (!log.reads.tryRead(findDead)) return false;
+    for (const revision of dead) this.#cleaner.markDead(revision);
+    this.#deadLeaseEntries += deadLeaseEntries;
+    return true;
   }
 }
 

@@ -51,6 +51,31 @@ describe("DiskReads", () => {
     expect(reads.isSlow).toBe(true);
   });
 
+  it.each([
+    [8, true],
+    [0, false],
+  ])("with %i sectors read per fetch, stays slow: %s", async (sectors, isSlow) => {
+    const backend = { deviceReads: 8 };
+    const { reads, block, fetch } = open(backend);
+    block(4, 5);
+    for (let i = 0; i < STORE_LIMITS.slowFetches; i++, backend.deviceReads += sectors) {
+      await fetch(String(i));
+    }
+    expect(reads.isSlow).toBe(isSlow);
+  });
+
+  it("interrupts a read as soon as the disk turns out to be slow", async () => {
+    const { disk, reads, pieceOf } = open();
+    disk.readMs = 5;
+    const pieces = Array.from({ length: 100 }, (_, i) => pieceOf(String(i)));
+    const steps = reads.read(
+      () => pieces.map((piece) => reads.peek(piece)).length,
+      () => pieces.forEach((piece) => reads.want(piece)),
+    );
+    await steps.next().value;
+    expect([steps.next().value, reads.counts.blocking]).toEqual([100, 4]);
+  });
+
   it("lets a long read look further only if it must wait and the queue is short", async () => {
     const { reads, block, fetch, pieceOf } = open();
     block(4, 5);

@@ -14,6 +14,7 @@ import type { Backend } from "./backend.js";
 import { DiskSpeed } from "./disk-speed.js";
 import { FetchQueue } from "./fetch-queue.js";
 import { type CachedItem, PageCache } from "./page-cache.js";
+import type { Steps, Wait } from "./steps.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
 
 /** A page, a block or a dead list. */
@@ -38,6 +39,11 @@ interface DryRun {
 const DRY_RUNS_MAX = 64;
 /** With more fetches, pieces for later steps could be evicted before they are used. */
 const CROWDED_FETCHES = 256;
+/** One wait of long work fetches at most this much, because the reads of other clients queue behind it. */
+const AHEAD_PIECES_MAX = 64;
+const AHEAD_ITEMS_MAX = 1_024;
+/** The part of a dry run's bytes that such a wait may use. */
+const AHEAD_SHARE = 1 / 8;
 /** Approximate memory of a fetched piece besides its bytes. */
 const OVERHEAD_BYTES = 300;
 /** Created once, because a stack trace costs more than the look-up. */
@@ -46,7 +52,11 @@ const MISS = new Error("A dry run needs data that is not in memory");
 export class DiskReads {
   /** Reads on this thread, reads on other threads, and fetches or dry runs that have failed. */
   readonly counts = { blocking: 0, ahead: 0, failed: 0 };
-  /** Called when a `ReadGate` has opened. */
+  /** Size of all pieces that were read on this thread, or taken after a fetch. */
+  readBytes = 0;
+  /** Whether new fetches overtake others. It is set while entries are applied. */
+  isUrgent = false;
+  /** Called when a wait of a `ReadGate` or of watchers has ended. */
   onGateOpened: () => void = () => {};
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #speed: DiskSpeed;
@@ -56,6 +66,7 @@ export class DiskReads {
   readonly #fetching = new Map<string, Promise<void>>();
   readonly #fetched: PageCache<string, CachedItem & { readonly content: unknown }>;
   #dryRun: DryRun | undefined;
+  #isTrying = false;
 
   /** Without a clock, all reads count as fast. */
   constructor(
@@ -83,6 +94,7 @@ export class DiskReads {
   /** Returns a piece that the caller will cache, or will not need again. */
   take<Content>(piece: Piece<Content>): Content {
     const content = this.peek(piece);
+    this.readBytes += piece.bytes;
     if (!this.#fetched.isEmpty) this.#fetched.delete(piece.id);
     return content;
   }
@@ -96,6 +108,7 @@ export class DiskReads {
       this.#dryRun.isComplete = false;
       throw MISS;
     }
+    if (this.#isTrying && this.isSlow) throw MISS;
     this.counts.blocking++;
     const startedMs = this.#clock.monotonicMs();
     const content = piece.read();
@@ -107,7 +120,7 @@ export class DiskReads {
    * Fetches what `lookUp` needs. Returns undefined if there is nothing to wait for, and never rejects.
    * `lookUp` may run again in later turns, and must change nothing. Urgent fetches overtake others.
    */
-  readAhead(lookUp: () => void, isUrgent = false): Promise<void> | undefined {
+  readAhead(lookUp: () => void, isUrgent: boolean = this.isUrgent): Promise<void> | undefined {
     if (!this.isSlow) return undefined;
     // A piece that has failed, or has been evicted again, is left to the real work.
     const tried = new Set<string>();
@@ -124,6 +137,48 @@ export class DiskReads {
       return Promise.all(fetches).then(() => (isLast ? undefined : runRound(round + 1)));
     };
     return runRound(1);
+  }
+
+  /**
+   * Like `readAhead`, for the item `at` of a list that ends before `end`. If that item must wait, the
+   * following ones are fetched with it. Long work calls this before each item.
+   */
+  readAheadFrom(at: number, end: number, lookUp: (at: number) => unknown): Wait | undefined {
+    if (!this.isSlow) return undefined;
+    return this.readAhead(() => {
+      this.continueAfter(() => lookUp(at));
+      const last = Math.min(end, at + AHEAD_ITEMS_MAX);
+      for (let next = at + 1; next < last && this.#hasRoomAhead; next++) {
+        this.attempt(() => lookUp(next));
+      }
+    });
+  }
+
+  get #hasRoomAhead(): boolean {
+    const hasRoom = this.wantedBytes < AHEAD_SHARE * this.#wantedBytesMax;
+    return hasRoom && this.shouldLookFurther && (this.#dryRun?.wanted.size ?? 0) < AHEAD_PIECES_MAX;
+  }
+
+  /** Runs `read` up to its first piece that a slow disk would have to deliver. Returns false if there was one. */
+  tryRead(read: () => void): boolean {
+    this.#isTrying = true;
+    try {
+      read();
+      return true;
+    } catch (error) {
+      if (error !== MISS) throw error;
+      return false;
+    } finally {
+      this.#isTrying = false;
+    }
+  }
+
+  /** Returns the result of `read`, after a wait if the disk is slow. `read` must change nothing. */
+  *read<Result>(read: () => Result, lookUp: () => void = read): Steps<Result, Wait> {
+    let result: Result | undefined;
+    if (this.tryRead(() => (result = read()))) return result as Result; // The read has set it.
+    yield this.readAhead(lookUp) ?? 0;
+    return read();
   }
 
   // ── Within a dry run ─────────────────────────────────────────────────────────────────────────

@@ -3,6 +3,8 @@
  * are cheaper than a hand-over to another thread.
  *
  *     fast ──blocking reads take too long──▶ slow ──many fetches or look-ups──▶ fast, on probation
+ *
+ * A probation blocks on purpose, so there is none while the fetches are known to reach the device.
  */
 import type { Backend } from "./backend.js";
 import type { StoreLimits } from "./store-limits.js";
@@ -24,6 +26,8 @@ export class DiskSpeed {
   /** The time by which recent reads have exceeded fast ones. */
   #blockedMs = 0;
   #fetchesLeft = 0;
+  /** Number of fetches in this slow period. */
+  #fetches = 0;
 
   constructor(limits: StoreLimits, backend: Pick<Backend, "deviceReads">) {
     this.#backend = backend;
@@ -36,7 +40,7 @@ export class DiskSpeed {
 
   recordBlockingRead(ms: number, bytes: number): void {
     if (this.isSlow) return;
-    const { blockedMsMax, slowFetches } = this.#limits;
+    const { blockedMsMax } = this.#limits;
     const excessMs = Math.min(ms - FAST_MS - bytes * FAST_MS_PER_BYTE, COUNTED_MS_MAX);
     this.#blockedMs = Math.max(0, this.#blockedMs + excessMs);
     if (this.#blockedMs < blockedMsMax) return;
@@ -44,15 +48,30 @@ export class DiskSpeed {
     // A busy processor makes cached reads slow, too.
     const { deviceReads } = this.#backend;
     if (deviceReads !== undefined && deviceReads === this.#deviceReads) return;
-    this.#deviceReads = deviceReads;
-    this.#fetchesLeft = slowFetches;
+    this.#beginSlowPeriod(deviceReads);
   }
 
   recordFetch(): void {
-    this.#fetchesLeft--;
+    this.#fetches++;
+    this.#countDown(1);
   }
 
   recordLookUp(): void {
-    this.#fetchesLeft -= 1 / LOOK_UPS_PER_FETCH;
+    this.#countDown(1 / LOOK_UPS_PER_FETCH);
+  }
+
+  #countDown(fetches: number): void {
+    if (!this.isSlow) return;
+    this.#fetchesLeft -= fetches;
+    if (this.#fetchesLeft > 0 || 2 * this.#fetches < this.#limits.slowFetches) return;
+    // The kernel counts sectors, and a page has several. So a few fetches from the device are enough.
+    const { deviceReads = 0 } = this.#backend;
+    if (deviceReads - (this.#deviceReads ?? 0) >= this.#fetches) this.#beginSlowPeriod(deviceReads);
+  }
+
+  #beginSlowPeriod(deviceReads: number | undefined): void {
+    this.#deviceReads = deviceReads;
+    this.#fetchesLeft = this.#limits.slowFetches;
+    this.#fetches = 0;
   }
 }

@@ -4,12 +4,18 @@
  */
 import type { BlockEntry } from "./directory-page.js";
 import { type JobThread, runWithoutFiles } from "./job-host.js";
-import { type RetainedRange, type RetainedVersion, STEP_BYTES } from "./kept-versions.js";
+import {
+  readAheadRetained,
+  type RetainedRange,
+  type RetainedVersion,
+  STEP_BYTES,
+} from "./kept-versions.js";
+import type { KeyIndex } from "./keys/key-index.js";
 import { BEFORE_ALL, compareRevisions, type Revision } from "./revision.js";
 import type { Steps, Wait } from "./steps.js";
 import type { VersionBlock } from "./version-block.js";
 import { VersionHead } from "./version-bytes.js";
-import type { StateHash } from "./version-hash.js";
+import type { HashJob, StateHash } from "./version-hash.js";
 import type { VersionLog } from "./version-log.js";
 
 interface HashOptions {
@@ -20,26 +26,29 @@ interface HashOptions {
   readonly isHashed: (version: RetainedVersion) => boolean;
 }
 
+interface HashedStore {
+  readonly log: VersionLog;
+  readonly index: KeyIndex;
+}
+
 /** Returns the revision from which the caller must add the remaining versions. */
-export function* hashStoredBlocks(
-  store: { readonly log: VersionLog },
-  options: HashOptions,
-): Steps<Revision, Wait> {
+export function* hashStoredBlocks(store: HashedStore, options: HashOptions): Steps<Revision, Wait> {
   const { hash, range, thread } = options;
   for (let next = BEFORE_ALL; ;) {
+    const entries = yield* store.log.reads.read(() => listEntries(store.log, next));
     const { log } = store;
     let fetched: readonly VersionBlock[] = [];
-    const reads = listEntries(log, next).map(async (one) => log.heldBlock(one) ?? log.fetch(one));
+    const reads = entries.map(async (one) => log.heldBlock(one) ?? log.fetch(one));
     yield Promise.all(reads).then((blocks) => (fetched = blocks));
     const lastBlock = fetched.at(-1);
     const last = lastBlock?.revisionAt(lastBlock.count - 1);
     if (!last || compareRevisions(last, next) < 0) return next;
-    const blocks = fetched.map((block) => ({
-      first: block.first,
+    const blocks: HashJob["blocks"][number][] = [];
+    for (const block of fetched) {
+      const positions = yield* selectPositions(store, { block, from: next }, options);
       // A message would copy the whole buffer, which a held block shares with others.
-      bytes: new Uint8Array(block.bytes),
-      positions: selectPositions(block, next, options),
-    }));
+      blocks.push({ first: block.first, bytes: new Uint8Array(block.bytes), positions });
+    }
     const job = { kind: "hash blocks", seed: hash.value, blocks } as const;
     yield runWithoutFiles(job, thread).then((result) => (hash.value = Number(result)));
     next = { main: last.main, sub: last.sub + 1 };
@@ -59,16 +68,17 @@ function listEntries({ directory }: VersionLog, from: Revision): BlockEntry[] {
   return entries;
 }
 
-function selectPositions(
-  block: VersionBlock,
-  from: Revision,
+function* selectPositions(
+  store: HashedStore,
+  { block, from }: { readonly block: VersionBlock; readonly from: Revision },
   { range, isHashed }: HashOptions,
-): number[] {
+): Steps<number[], Wait> {
   const positions: number[] = [];
   for (let i = 0; i < block.count && block.mainAt(i) <= range.revision; i++) {
     const revision = block.revisionAt(i);
     if (compareRevisions(revision, from) < 0) continue;
     if (revision.main <= range.compactRevision) {
+      yield readAheadRetained(store, { source: block, at: i }, range.compactRevision) ?? 1;
       const head = new VersionHead(block.at(i));
       head.read(0, head.bytes.length);
       if (!isHashed({ revision, bytes: head.bytes, head })) continue;

@@ -5,8 +5,9 @@
 import type { KeyIndex } from "./keys/key-index.js";
 import { toBinaryString } from "./binary-string.js";
 import { BEFORE_ALL, compareRevisions, endOf, type Revision } from "./revision.js";
-import { END_OF_TURN, type Steps } from "./steps.js";
+import { END_OF_TURN, type Steps, type Wait } from "./steps.js";
 import { VersionHead } from "./version-bytes.js";
+import type { VersionSource } from "./version-block.js";
 import type { VersionLog } from "./version-log.js";
 
 export interface RetainedVersion {
@@ -41,12 +42,15 @@ export function* visitRetainedVersions(
     from = BEFORE_ALL,
   }: RetainedRange & { readonly from?: Revision },
   visit: (version: RetainedVersion) => void,
-): Steps<void> {
+): Steps<void, Wait> {
   let bytes = 0;
   let next = from;
   for (;;) {
     // Read again after each pause, because a clean-up may have merged blocks.
-    const source = store.log.blockFrom(next);
+    const source = yield* store.log.reads.read(
+      () => store.log.blockFrom(next),
+      () => store.log.wantFrom(next, STEP_BYTES),
+    );
     if (source === undefined) return;
     for (let i = 0; i < source.count; i++) {
       const revision = source.revisionAt(i);
@@ -54,6 +58,8 @@ export function* visitRetainedVersions(
       if (main > last) return;
       if (main < next.main || (main === next.main && sub < next.sub)) continue;
       next = { main, sub: sub + 1 };
+      if (main <= compactRevision)
+        yield readAheadRetained(store, { source, at: i }, compactRevision) ?? 1;
       const version = source.at(i);
       bytes += version.length;
       const head = new VersionHead(version);
@@ -66,6 +72,19 @@ export function* visitRetainedVersions(
     bytes = 0;
     yield END_OF_TURN;
   }
+}
+
+/** Fetches what `isRetained` needs for the version at a position of a block. */
+export function readAheadRetained(
+  { log, index }: { readonly log: VersionLog; readonly index: KeyIndex },
+  { source, at }: { readonly source: VersionSource; readonly at: number },
+  compactRevision: number,
+): Wait | undefined {
+  return log.reads.readAheadFrom(at, source.count, (next) => {
+    const head = new VersionHead(source.at(next));
+    head.read(0, head.bytes.length);
+    return isRetained(index, { head, revision: source.revisionAt(next) }, compactRevision);
+  });
 }
 
 /** Whether a version in a block can still be read, that is, no compaction has superseded it. */

@@ -34,13 +34,14 @@ import { contains, isSingleKey, type KeyRange, keyRange } from "./key-range.js";
 import type { IndexEntry } from "./keys/index-entry.js";
 import type { KeyIndex } from "./keys/key-index.js";
 import { OperationCounts } from "./operation-counts.js";
-import { BEFORE_ALL, endOf } from "./revision.js";
+import { BEFORE_ALL, endOf, type Revision } from "./revision.js";
 import type { Offload } from "./running-job.js";
 import { scrub } from "./scrub.js";
 import type { Steps, Wait } from "./steps.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
 import { StorePhase } from "./store-phase.js";
 import { StoredData } from "./stored-data.js";
+import { trimView } from "./trim-view.js";
 import { type Version, VersionHead } from "./version-bytes.js";
 import { EtcdHash, StateHash } from "./version-hash.js";
 import type { VersionLocation, VersionLog } from "./version-log.js";
@@ -155,8 +156,9 @@ export class MvccStore {
     return entry && this.pairOf(entry);
   }
 
+  /** The pair does not keep its block alive. */
   pairOf(entry: IndexEntry): KeyValue {
-    return KeyValue.decode(this.log.bytesAt(entry));
+    return KeyValue.decode(trimView(this.log.bytesAt(entry)));
   }
 
   /**
@@ -211,15 +213,20 @@ export class MvccStore {
   }
 
   /**
-   * Returns one slice of a revision's changes, in order. `next` is the `sub` of the following slice.
-   * The revision must not have been compacted.
+   * Returns about `bytesMax` of a revision's changes, in order. `next` is the `sub` of the following
+   * change. The revision must not have been compacted.
    */
-  changesAt(revision: number, sub = 0): { changes: Change[]; next: number | undefined } {
+  changesAt(
+    { main: revision, sub }: Revision,
+    bytesMax: number,
+  ): { changes: Change[]; next: number | undefined } {
     const changes: Change[] = [];
     let next: number | undefined;
+    let bytes = 0;
     this.log.forEachBetween({ from: revision, sub, to: revision }, (at, place) => {
-      if (changes.length === this.limits.sliceKeys) next = at.sub;
+      if (changes.length === this.limits.sliceKeys || bytes >= bytesMax) next = at.sub;
       else changes.push(changeAt(revision, place));
+      bytes += place.source.byteLength / place.source.count;
       return next !== undefined;
     });
     return { changes, next };
@@ -231,19 +238,18 @@ export class MvccStore {
    * a key after the same transaction has deleted it.
    */
   previousKvBytes(change: Change): Uint8Array | undefined {
-    const previous = this.#previousOf(change);
+    const previous = this.previousOf(change);
     return previous && this.log.bytesAt(previous);
   }
 
   /** The dry run of `previousKvBytes`. */
   lookUpPrevious(change: Pick<Change, "key" | "revision" | "type">): void {
-    this.reads.attempt(() => {
-      const previous = this.#previousOf(change);
-      if (previous) this.log.want(previous);
-    });
+    const previous = this.previousOf(change);
+    if (previous) this.log.want(previous);
   }
 
-  #previousOf({
+  /** Returns the index's entry for `previousKvBytes`. */
+  previousOf({
     key,
     revision,
     type,

@@ -1,9 +1,16 @@
-import type { KeyRange } from "./key-range.js";
+/** Walks over many keys in steps, for apply and for long reads. A slow disk is read on other threads. */
+import { isSingleKey, type KeyRange } from "./key-range.js";
 import type { IndexEntry } from "./keys/index-entry.js";
 import type { MvccStore } from "./mvcc-store.js";
 import { endOf } from "./revision.js";
-import { BYTES_PER_KEY, type Steps } from "./steps.js";
+import { BYTES_PER_KEY, type Steps, type Wait } from "./steps.js";
 import { LEASE_PREFIX_BYTES, rangeOfLease } from "./keys/lease-index.js";
+
+interface Scan extends KeyRange {
+  readonly revision: number;
+  /** Whether `visit` reads the values. */
+  readonly readsValues?: boolean;
+}
 
 /** Fewer keys per step would spend too much time on finding the position in each run. */
 const STEP_KEYS_MAX = 500;
@@ -13,30 +20,42 @@ const STEP_KEYS_MAX = 500;
  * and returns true to stop.
  */
 export function* scanKeys(
-  store: Pick<MvccStore, "index" | "log" | "limits" | "operations">,
-  { start, end, revision }: KeyRange & { readonly revision: number },
+  store: Pick<MvccStore, "index" | "log" | "reads" | "limits" | "operations">,
+  { start, end, revision, readsValues }: Scan,
   visit: (entry: IndexEntry) => boolean | void,
-): Steps<void> {
-  const keysMax = Math.min(STEP_KEYS_MAX, store.limits.sliceKeys);
+): Steps<void, Wait> {
+  const { reads } = store;
+  const upTo = endOf(revision);
   for (let next: string | undefined = start; next !== undefined;) {
     const rest: KeyRange = { start: next, end };
     const found: IndexEntry[] = [];
     let keys = 0;
-    next = undefined;
-    store.index.forEach(rest, endOf(revision), (key, entry) => {
-      if (keys >= keysMax) next = key;
-      else if (entry && entry.version > 0) found.push(entry);
-      keys += 1 + key.length / BYTES_PER_KEY;
-      return next !== undefined;
-    });
-    for (const entry of found) {
-      const { readBytes } = store.log;
-      store.operations.visitedKeys++;
-      if (visit(entry) === true) {
-        next = undefined;
-        break;
+    let lastKey: string | undefined;
+    let hasMore = false;
+    const collect = (keysMax: number): void =>
+      store.index.forEach(rest, upTo, (key, entry) => {
+        if (entry && entry.version > 0) found.push(entry);
+        keys += 1 + key.length / BYTES_PER_KEY;
+        lastKey = key;
+        hasMore = keys >= keysMax && !isSingleKey(rest);
+        return hasMore;
+      });
+    // The step ends at the first page that is missing, and the next one waits for that page.
+    if (!reads.tryRead(() => collect(Math.min(STEP_KEYS_MAX, store.limits.sliceKeys)))) {
+      hasMore = lastKey !== undefined;
+      if (!hasMore) {
+        yield reads.readAhead(() => store.index.forEach(rest, upTo, () => true)) ?? 0;
+        collect(1);
       }
-      if (store.log.readBytes > readBytes) yield (store.log.readBytes - readBytes) / BYTES_PER_KEY;
+    }
+    next = hasMore ? `${lastKey}\0` : undefined;
+    const want = (at: number): void => store.log.want(found[at] as IndexEntry); // In range.
+    for (const [at, entry] of found.entries()) {
+      if (readsValues) yield reads.readAheadFrom(at, found.length, want) ?? 0;
+      store.operations.visitedKeys++;
+      if (visit(entry) !== true) continue;
+      next = undefined;
+      break;
     }
     yield keys;
   }
@@ -47,10 +66,10 @@ export function* scanLease(
   store: MvccStore,
   id: bigint,
   visit: (key: string) => void,
-): Steps<void> {
-  const { leases, log, limits, operations, revision } = store;
+): Steps<void, Wait> {
+  const { leases, log, reads, limits, operations, revision } = store;
   yield* scanKeys(
-    { index: leases.index, log, limits, operations },
+    { index: leases.index, log, reads, limits, operations },
     { ...rangeOfLease(id), revision },
     ({ key }) => {
       visit(key.slice(LEASE_PREFIX_BYTES));

@@ -2,9 +2,8 @@ import { assert } from "@sagong/base";
 
 /**
  * Work that can be too long for one turn of the event loop. The generator pauses after each step,
- * and yields the step's cost in keys. A caller runs one slice of steps per turn.
- * A step may also yield a `Need`, which its caller meets before the next step. Apply has no needs, so it
- * cannot wait.
+ * and yields the step's cost in keys. A caller runs one slice of steps per turn (work-budget.ts).
+ * A step may also yield a `Need`, which its caller meets before the next step.
  */
 export type Steps<Result, Need = never, Input = undefined> = Generator<
   number | Need,
@@ -15,30 +14,16 @@ export type Steps<Result, Need = never, Input = undefined> = Generator<
 /** The need to wait for the disk, another thread or a timer (state/step-driver.ts). */
 export type Wait = Promise<unknown>;
 
-/** A cost that ends any slice. */
+/** A cost that spends any budget. */
 export const END_OF_TURN: number = Infinity;
 
 /** Reading or writing this many bytes costs about as much as one short key. */
 export const BYTES_PER_KEY = 512;
 
 export function isSteps<Result extends object>(
-  work: Result | Steps<Result>,
-): work is Steps<Result> {
+  work: Result | Steps<Result, Wait>,
+): work is Steps<Result, Wait> {
   return "next" in work;
-}
-
-/** Runs steps until they end, have a need, reach the cost `keysMax`, or are late. */
-export function runSlice<Result, Need = never>(
-  steps: Steps<Result, Need>,
-  keysMax: number,
-  isLate?: () => boolean,
-): IteratorResult<number | Need, Result> {
-  for (let keys = 0; ;) {
-    const step = steps.next();
-    if (step.done || typeof step.value !== "number") return step;
-    keys += step.value;
-    if (keys >= keysMax || isLate?.()) return step;
-  }
 }
 
 /** Runs all steps without a pause. The work must use no other thread. */

@@ -29,9 +29,9 @@ describe("StorePhase", () => {
     const commit = vi.fn<() => void>();
     const phase = new StorePhase({ commit });
     phase.beginBatch(batchOf(phase));
-    phase.continueBatch(1);
+    void phase.continueBatch({ runSlice: (steps) => steps.next() });
     expect(phase.whenReadable(() => commit.mock.calls.length)).toBe(0);
-    phase.continueBatch(1);
+    void phase.continueBatch({ runSlice: (steps) => steps.next() });
     expect(() => phase.commitBatch()).toThrow("the store is idle, expected applying");
     expect(commit).toHaveBeenCalledOnce();
   });

@@ -9,11 +9,12 @@
  */
 import { AssertionError } from "@sagong/base";
 import type { Backend } from "./backend.js";
-import { runSlice, type Steps } from "./steps.js";
+import type { Steps, Wait } from "./steps.js";
+import type { WorkBudget } from "./work-budget.js";
 
 type Phase =
   | { readonly kind: "idle" }
-  | { readonly kind: "applying"; readonly batch: Steps<void> }
+  | { readonly kind: "applying"; readonly batch: Steps<void, Wait> }
   | { readonly kind: "replacing"; readonly readers: (() => void)[] }
   | { readonly kind: "failed"; readonly error: unknown; readonly canRead: boolean };
 
@@ -54,14 +55,16 @@ export class StorePhase {
   }
 
   /** The last step of `batch` must call `commitBatch`. */
-  beginBatch(batch: Steps<void>): void {
+  beginBatch(batch: Steps<void, Wait>): void {
     this.#expect("idle", "begin a batch");
     this.#phase = { kind: "applying", batch };
   }
 
-  /** Runs one slice of the batch, if there is a batch. */
-  continueBatch(keysMax: number): void {
-    if (this.#phase.kind === "applying") runSlice(this.#phase.batch, keysMax);
+  /** Runs one slice of the batch, if there is a batch. Returns the wait at which the slice has ended. */
+  continueBatch(budget: Pick<WorkBudget, "runSlice">): Wait | undefined {
+    if (this.#phase.kind !== "applying") return undefined;
+    const { done, value } = budget.runSlice(this.#phase.batch);
+    return done || typeof value === "number" ? undefined : value;
   }
 
   commitBatch(): void {

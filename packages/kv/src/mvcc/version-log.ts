@@ -290,16 +290,14 @@ export class VersionLog implements DeferredWriter {
     if (entry.dead > 0) this.reads.want(deadListPiece(this.#backend, entry));
   }
 
-  /** Asks for the blocks of about `bytes` from a revision on, up to the end of a revision. */
+  /** Asks for the blocks of about `bytes` from a revision on. */
   wantFrom(from: Revision, bytes: number): void {
     const { directory } = this;
     let entry = directory.find(from) ?? directory.after(from);
     // The read may begin at the end of the first block, and it looks into the block after its last.
-    let lastMain = from.main;
     for (let left = bytes + (entry?.bytes ?? 0); entry; entry = directory.after(entry.first)) {
       this.wantBlock(entry);
-      if (left < 0 && entry.first.main > lastMain) return;
-      lastMain = entry.first.main;
+      if (left < 0) return;
       left -= entry.bytes;
     }
   }

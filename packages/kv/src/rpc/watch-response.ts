@@ -57,6 +57,12 @@ export class WatchResponses {
     });
   }
 
+  /** Releases the last block, which may be large. */
+  release(): void {
+    this.#block = undefined;
+    this.#response = undefined;
+  }
+
   #take(block: EventBlock): void {
     if (this.#block === block) return;
     this.#block = block;

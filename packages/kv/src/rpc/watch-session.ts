@@ -201,6 +201,7 @@ export class WatchSession implements WatchSink {
     this.#taken = [];
     this.#takenBytes = 0;
     this.outbox.send(taken);
+    this.#dependencies.responses.release();
     this.#updateBudget();
   }
 

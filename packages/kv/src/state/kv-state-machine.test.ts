@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { decodeUtf8, encodeUtf8, toHex } from "@sagong/base";
+import { decodeUtf8, encodeUtf8, toHex, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { encodeProposals, type Entry, SnapshotRefusedError } from "@sagong/raft";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -63,8 +63,9 @@ async function openMachine(name: string, limits = {}) {
   const membership = new Membership(IDENTITY, medium);
   const applier = new Applier({ store, lessor, auth, members: membership, backend: medium });
   const watchable = new WatchableStore(store, { clock });
-  const parts = { medium, store, lessor, auth, applier, watchable, membership, clock };
-  const machine = await KvStateMachine.open(parts);
+  const parts = { medium, store, lessor, auth, applier, watchable, membership };
+  // With a real clock, a busy machine would pause batches.
+  const machine = await KvStateMachine.open({ ...parts, clock: new VirtualClock() });
   const opened = { ...parts, machine };
   open.push(opened);
   return opened;

@@ -11,8 +11,9 @@
  * S2 a proposal gets its result only after its batch was committed to the backend.
  * S3 an entry at or below the applied index is not applied again. An entry is applied as a whole:
  *    no backend batch ends within one.
- * S4 a batch that visits many keys pauses after each slice. Meanwhile, the applied index stays that
- *    of the previous batch, and no background work commits (mvcc/store-phase.ts).
+ * S4 a long batch pauses after each slice, and for a slow disk. Meanwhile, the applied index stays that
+ *    of the previous batch, and no background work commits (mvcc/store-phase.ts). No result depends on
+ *    the places of the pauses.
  */
 import { AssertionError, type Clock, type Logger } from "@sagong/base";
 import {
@@ -41,7 +42,8 @@ import type { JobThread } from "../mvcc/job-host.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { readMark } from "../mvcc/open-store.js";
 import { sealValue } from "../mvcc/checksummed-value.js";
-import { isSteps, type Steps } from "../mvcc/steps.js";
+import { isSteps, type Steps, type Wait } from "../mvcc/steps.js";
+import { WorkBudget } from "../mvcc/work-budget.js";
 import type { WatchableStore } from "../watch/watchable-store.js";
 import { type LoadedState, loadState } from "./load-state.js";
 
@@ -95,6 +97,8 @@ export const BACKLOG_BYTES_MAX: number = 256 * 1024 * 1024;
 
 /** A batch of entries that takes longer to apply is counted as slow, as in etcd. */
 const SLOW_APPLY_MS = 100;
+/** A slice ends after this time, whatever its cost. Ordinary batches take less. */
+const SLICE_MS = 20;
 
 export class KvStateMachine implements StateMachine {
   readonly #parts: KvStateMachineParts;
@@ -102,6 +106,7 @@ export class KvStateMachine implements StateMachine {
   #index: number;
   #term: number;
   #slowApplies = 0;
+  #pendingRead: Wait | undefined;
 
   private constructor(parts: KvStateMachineParts, mark: AppliedMark) {
     this.#parts = parts;
@@ -143,6 +148,10 @@ export class KvStateMachine implements StateMachine {
     return this.#parts.store.phase.is("applying");
   }
 
+  get pendingRead(): Wait | undefined {
+    return this.#pendingRead;
+  }
+
   prepare(entries: readonly Entry[]): Promise<void> | undefined {
     const { store } = this.#parts;
     if (!store.reads.isSlow) return undefined;
@@ -162,9 +171,12 @@ export class KvStateMachine implements StateMachine {
   }
 
   resume(): void {
-    const { store, watchable } = this.#parts;
+    const { store, watchable, clock } = this.#parts;
     try {
-      store.phase.continueBatch(store.limits.sliceKeys);
+      const budget = new WorkBudget(store, { clock, timeMs: SLICE_MS });
+      store.reads.isUrgent = true;
+      this.#pendingRead = store.phase.continueBatch(budget);
+      store.reads.isUrgent = false;
       if (!this.isPaused) return;
       store.pauseBatch();
       watchable.flush();
@@ -175,7 +187,7 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
-  *#applyBatch(entries: readonly Entry[]): Steps<void> {
+  *#applyBatch(entries: readonly Entry[]): Steps<void, Wait> {
     const { store, applier, watchable, membership, clock } = this.#parts;
     const startedMs = clock.monotonicMs();
     const applied: AppliedBatch = { proposals: [], results: [], changes: [] };
@@ -194,7 +206,11 @@ export class KvStateMachine implements StateMachine {
       for (const proposal of proposalsOf(entry)) {
         const batch = RequestBatch.decode(proposal);
         const results: ApplyResult[] = [];
-        for (const request of batch.requests) {
+        const { requests } = batch;
+        const lookUp = (at: number): void => lookUpRequest(store, requests[at] as InternalRequest); // In range.
+        for (const request of requests) {
+          // `prepare` has not covered everything if the batch is large, or the disk has only now become slow.
+          yield store.reads.readAheadFrom(results.length, requests.length, lookUp) ?? 0;
           const nowMs = clock.monotonicMs();
           const before = store.revision;
           const work = applier.apply(request, { term, index, nowMs });
@@ -217,6 +233,7 @@ export class KvStateMachine implements StateMachine {
 
   #commitBatch({ proposals, results, changes }: AppliedBatch): void {
     const { medium, store } = this.#parts;
+    store.reads.isUrgent = false;
     store.endBatch();
     const { revision, compactRevision } = store;
     const { declarations } = this.#parts.applier;

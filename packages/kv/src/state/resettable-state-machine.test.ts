@@ -10,6 +10,7 @@ it("lets Raft halt before the leader's snapshot replaces the state", async () =>
       confState: { voters: [1n] },
       apply: () => {},
       isPaused: false,
+      pendingRead: undefined,
       prepare: () => undefined,
       resume: () => {},
       flush: () => Promise.resolve(3),

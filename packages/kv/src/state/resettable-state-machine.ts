@@ -99,6 +99,10 @@ export class ResettableStateMachine implements StateMachine {
     return this.#machine.isPaused;
   }
 
+  get pendingRead(): Promise<unknown> | undefined {
+    return this.#machine.pendingRead;
+  }
+
   resume(): void {
     this.#machine.resume();
   }
@@ -201,7 +205,8 @@ export class ResettableStateMachine implements StateMachine {
 
   async #finishBatch(): Promise<void> {
     while (this.isPaused && !this.#isClosed) {
-      this.resume();
+      if (this.pendingRead) await this.pendingRead;
+      if (!this.#isClosed) this.resume();
       await new Promise<void>((resolve) => this.#options.defer(resolve));
     }
   }

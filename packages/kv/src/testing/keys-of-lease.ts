@@ -1,15 +1,11 @@
+import { LEASE_PREFIX_BYTES, rangeOfLease } from "../mvcc/keys/lease-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { scanLease } from "../mvcc/scan-keys.js";
-import { runAll } from "../mvcc/steps.js";
+import { endOf } from "../mvcc/revision.js";
 
-/** The simulator charges members for the keys that they visit. These visits do not count. */
-export function keysOfLease(store: MvccStore, id: bigint): string[] {
+export function keysOfLease({ leases, revision }: MvccStore, id: bigint): string[] {
   const keys: string[] = [];
-  const { visitedKeys } = store.operations;
-  try {
-    runAll(scanLease(store, id, (key) => void keys.push(key)));
-  } finally {
-    store.operations.visitedKeys = visitedKeys;
-  }
+  leases.index.forEach(rangeOfLease(id), endOf(revision), (key, entry) => {
+    if (entry && entry.version > 0) keys.push(key.slice(LEASE_PREFIX_BYTES));
+  });
   return keys;
 }

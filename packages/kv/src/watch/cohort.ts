@@ -13,31 +13,34 @@ import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
 import { contains } from "../mvcc/key-range.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { ReadGate } from "../mvcc/read-gate.js";
-import { runSlice, type Steps } from "../mvcc/steps.js";
-import { encodeEvents, EventBlock, type PreviousBytes } from "./event-block.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
+import { encodeBlock, type EventBlock } from "./event-block.js";
+import { WaitingSteps } from "./waiting-steps.js";
 import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
 import { WatchIndex } from "./watch-index.js";
 
 export interface CohortServices {
   /** A random seed that is kept secret from clients (interval-tree.ts). */
   readonly seed: number;
-  /** Number of changes that are handled between two checks of the time. */
-  readonly sliceKeys: number;
-  readonly previous: PreviousBytes;
-  readonly store: Pick<MvccStore, "reads" | "lookUpPrevious">;
+  readonly store: MvccStore;
+  /** Size of the previous values in one response. The last transaction may exceed it. */
+  readonly sliceBytes: number;
   /** Offers the block to the watcher's sink. */
   readonly offer: (watcher: Watcher, block: EventBlock) => boolean;
   /** Called if the watcher's sink is full. The watcher has left the cohort, and its `from` is up to date. */
   readonly onRefused: (watcher: Watcher) => void;
+  /** Takes over watchers that need many previous values. Their new cohort has begun its slice. */
+  readonly onSetApart: (cohort: Cohort) => void;
 }
+
+/** Passes the changes of a slice to `collect`, in order. Returns the slice's last revision. */
+export type SliceReader = (collect: (changes: readonly Change[]) => void) => Steps<number, Wait>;
 
 /** The changes of a slice for the watchers of one list. */
 interface DeliveryJob {
   readonly watchers: readonly Watcher[];
   readonly changes: readonly Change[];
   readonly variant: number;
-  block: EventBlock | undefined;
 }
 
 /** Number of watchers that are visited between two checks of the time. */
@@ -46,19 +49,15 @@ const WATCHERS_A_LOOK = 64;
 export class Cohort {
   readonly #services: CohortServices;
   readonly #index: WatchIndex;
-  readonly #gate: ReadGate;
   #position: number;
-  #jobs: DeliveryJob[] = [];
-  #preparation: Steps<void> | undefined;
-  /** The last revision of the current slice. */
-  #to: number | undefined;
+  #slice: WaitingSteps | undefined;
+  #isApart = false;
   #visited = 0;
 
   constructor(position: number, services: CohortServices) {
     this.#position = position;
     this.#services = services;
     this.#index = new WatchIndex(services.seed);
-    this.#gate = new ReadGate(services.store.reads);
   }
 
   /** The first revision that has not been offered to all affected watchers. */
@@ -72,17 +71,17 @@ export class Cohort {
 
   /** Whether the cohort is processing a slice. */
   get isBusy(): boolean {
-    return this.#to !== undefined;
+    return this.#slice !== undefined;
   }
 
-  /** Whether the cohort still reads or encodes the changes of its slice. */
-  get isPreparing(): boolean {
-    return this.#preparation !== undefined;
-  }
-
-  /** Whether the cohort waits for previous values from the disk. */
+  /** Whether the cohort waits for the disk. */
   get isWaiting(): boolean {
-    return this.isPreparing && this.#gate.isWaiting;
+    return this.#slice?.isWaiting === true;
+  }
+
+  /** Whether the cohort has left another one for its current slice, so as not to delay it. */
+  get isApart(): boolean {
+    return this.#isApart;
   }
 
   add(watcher: Watcher): void {
@@ -116,89 +115,87 @@ export class Cohort {
    * position.
    */
   skipTo(position: number): void {
-    if (this.#preparation) for (const group of this.#index.takeChangedGroups()) group.changes = [];
-    this.#preparation = undefined;
+    if (this.#slice) for (const group of this.#index.takeChangedGroups()) group.changes = [];
+    this.#slice = undefined;
+    this.#isApart = false;
     this.#position = position;
-    this.#jobs = [];
-    this.#to = undefined;
   }
 
-  /** Begins a slice with the changes from the current position to revision `to`. `run` offers them. */
-  begin(transactions: Iterable<readonly Change[]>, to: number): void {
-    this.#preparation = this.#prepare(transactions, to);
-    this.#to = to;
+  /** Begins a slice at the current position. `run` reads and offers its changes. */
+  begin(read: SliceReader): void {
+    this.#slice = new WaitingSteps(this.#deliverSlice(read), this.#services.store.reads);
   }
 
-  *#prepare(transactions: Iterable<readonly Change[]>, to: number): Steps<void> {
-    for (const changes of transactions) {
+  /**
+   * Continues the current slice. Returns true if all changes were offered, or false if time ran
+   * out or the cohort is waiting. `isTimeUp` may cause sinks to end watchers.
+   */
+  run(isTimeUp: () => boolean): boolean {
+    return this.#slice?.run(isTimeUp) ?? true;
+  }
+
+  *#deliverSlice(read: SliceReader): Steps<void, Wait> {
+    const { store, sliceBytes: bytesMax } = this.#services;
+    const to = yield* read((changes) => {
       for (const change of changes) this.#index.collect(change);
-      yield changes.length;
+    });
+    for (const { watchers, changes, variant } of this.#takeJobs()) {
+      const hasPrevious = (variant & PREV_KV) !== 0;
+      const isLong = hasPrevious && changes.length > store.limits.sliceKeys;
+      if (isLong && !this.#isApart) this.#setApart({ watchers, changes, variant }, to);
+      for (let first = 0; first < changes.length && watchers.length > 0;) {
+        const block = yield* encodeBlock(store, changes, { first, to, hasPrevious, bytesMax });
+        yield* this.#offerBlock(watchers, block);
+        first += block.changes.length;
+      }
     }
+    this.skipTo(to + 1);
+  }
+
+  #takeJobs(): DeliveryJob[] {
+    const jobs: DeliveryJob[] = [];
     for (const group of this.#index.takeChangedGroups()) {
       const { changes } = group;
       group.changes = [];
       for (const [variant, watchers] of group.lists.entries()) {
         const first = watchers?.[0];
-        if (!watchers || !first) continue;
-        const wanted = changesFor(changes, first);
-        if (wanted.length === 0) continue;
-        this.#jobs.push({ watchers, changes: wanted, variant, block: undefined });
+        if (watchers && first)
+          jobs.push({ watchers, changes: changesFor(changes, first), variant });
       }
     }
-    const { sliceKeys } = this.#services;
-    while (!this.#gate.tryPass(() => this.#lookUpPrevious())) yield sliceKeys;
-    for (const job of this.#jobs) {
-      if (job.changes.length <= sliceKeys) continue;
-      const previous = (job.variant & PREV_KV) === 0 ? undefined : this.#services.previous;
-      const encoded = yield* encodeEvents(job.changes, previous);
-      job.block = new EventBlock(job.changes, { revision: to }, encoded);
-    }
+    return jobs;
   }
 
-  #lookUpPrevious(): void {
-    const { store, sliceKeys } = this.#services;
-    for (const { variant, changes } of this.#jobs) {
-      if ((variant & PREV_KV) === 0) continue;
-      for (const change of changes.slice(0, sliceKeys)) store.lookUpPrevious(change);
+  #setApart({ watchers, changes }: DeliveryJob, to: number): void {
+    if (watchers.length === 0) return;
+    const cohort = new Cohort(this.#position, this.#services);
+    for (const watcher of watchers.toReversed()) {
+      this.remove(watcher);
+      cohort.add(watcher);
     }
-  }
-
-  /**
-   * Offers the changes of the current slice. Returns true if all were offered, or false if time ran
-   * out or the cohort is waiting. `isTimeUp` may cause sinks to end watchers.
-   */
-  run(isTimeUp: () => boolean): boolean {
-    while (this.#preparation && !runSlice(this.#preparation, this.#services.sliceKeys).done) {
-      if (this.isWaiting || isTimeUp()) return false;
-    }
-    this.#preparation = undefined;
-    const to = this.#to;
-    if (to === undefined) return true;
-    for (;;) {
-      const job = this.#jobs.at(-1);
-      if (!job) break;
-      if (!this.#runJob(job, to, isTimeUp)) return false;
-      this.#jobs.pop();
-    }
-    this.#to = undefined;
-    this.#position = to + 1;
-    return true;
+    cohort.#isApart = true;
+    const { sliceKeys } = this.#services.store.limits;
+    cohort.begin(function* (collect) {
+      for (let at = 0; at < changes.length; at += sliceKeys) {
+        collect(changes.slice(at, at + sliceKeys));
+        yield sliceKeys;
+      }
+      return to;
+    });
+    this.#services.onSetApart(cohort);
   }
 
   /**
-   * Visits the list backwards. A watcher whose sink is full leaves the list, and the last watcher
-   * takes its slot. A watcher that is visited twice is recognised by its `from`. Because watchers
-   * can move, the visit restarts at the end after a pause.
+   * Visits the list backwards. A watcher that leaves the list gives its slot to the last one. A watcher
+   * that is therefore visited twice is recognised by its `from`.
    */
-  #runJob(job: DeliveryJob, to: number, isTimeUp: () => boolean): boolean {
-    const { watchers } = job;
-    const block = (job.block ??= this.#blockOf(job.changes, { variant: job.variant, to }));
+  *#offerBlock(watchers: readonly Watcher[], block: EventBlock): Steps<void> {
+    const to = block.revision;
     for (let i = watchers.length - 1; i >= 0; i--) {
       const watcher = watchers[i];
-      // The position may be beyond the end if watchers have left during a check of the time.
+      // The position may be beyond the end if watchers have left during a pause.
       if (!watcher || watcher.from > to) continue;
-      const own =
-        watcher.from <= block.firstRevision ? block : this.#partialBlockOf(job, watcher.from, to);
+      const own = block.from(watcher.from);
       if (own === undefined || this.#services.offer(watcher, own)) {
         watcher.from = to + 1;
       } else {
@@ -206,30 +203,8 @@ export class Cohort {
         watcher.from = Math.max(watcher.from, this.#position);
         this.#services.onRefused(watcher);
       }
-      if (++this.#visited % WATCHERS_A_LOOK === 0 && isTimeUp()) return false;
+      if (++this.#visited % WATCHERS_A_LOOK === 0) yield WATCHERS_A_LOOK;
     }
-    return true;
-  }
-
-  /** Returns the part of the slice needed by a watcher that starts in the middle of it. */
-  #partialBlockOf(
-    { changes, variant }: DeliveryJob,
-    from: number,
-    to: number,
-  ): EventBlock | undefined {
-    const wanted = changes.filter(({ revision }) => revision >= from);
-    return wanted.length === 0 ? undefined : this.#blockOf(wanted, { variant, to });
-  }
-
-  #blockOf(
-    changes: readonly Change[],
-    { variant, to }: { readonly variant: number; readonly to: number },
-  ): EventBlock {
-    const { previous } = this.#services;
-    return new EventBlock(changes, {
-      revision: to,
-      ...((variant & PREV_KV) === 0 ? {} : { previous }),
-    });
   }
 }
 

@@ -31,10 +31,7 @@ describe("EventBlock", () => {
         const before = events.map(({ before: size }) =>
           size === undefined ? undefined : KeyValue.encode(pair("b", size)),
         );
-        const block = new EventBlock(changes, {
-          revision: 9,
-          previous: (asked) => before[changes.indexOf(asked)],
-        });
+        const block = new EventBlock(changes, { revision: 9, previous: before });
         const expected = WatchResponse.create({
           events: changes.map(({ event }, i) => {
             const bytes = before[i];

@@ -4,7 +4,9 @@
  */
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
-import { runAll, type Steps } from "../mvcc/steps.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import { BYTES_PER_KEY, runAll, type Steps, type Wait } from "../mvcc/steps.js";
+import { PreviousValues } from "./previous-values.js";
 
 /** Field 11 of WatchResponse, a message. */
 const EVENTS_TAG = (11 << 3) | 2;
@@ -14,9 +16,20 @@ const KV_TAG = (2 << 3) | 2;
 const PREV_KV_TAG = (3 << 3) | 2;
 
 const STEP_EVENTS = 250;
+const STEP_BYTES = STEP_EVENTS * BYTES_PER_KEY;
 
-/** Returns the wire form of the pair before a change, or undefined if the key did not exist. */
-export type PreviousBytes = (change: Change) => Uint8Array | undefined;
+/** The wire form of the pair before each change. Undefined if the key did not exist. */
+type Previous = readonly (Uint8Array | undefined)[];
+
+interface BlockOptions {
+  /** The position of the block's first change. */
+  readonly first: number;
+  /** The revision up to which the changes are complete. */
+  readonly to: number;
+  readonly hasPrevious: boolean;
+  /** The block ends with the revision whose previous values reach this size. */
+  readonly bytesMax: number;
+}
 
 type EncodedEvents = Pick<EventBlock, "bytes" | "starts">;
 
@@ -31,7 +44,7 @@ export class EventBlock {
 
   constructor(
     changes: readonly Change[],
-    { revision, previous }: { readonly revision: number; readonly previous?: PreviousBytes },
+    { revision, previous = [] }: { readonly revision: number; readonly previous?: Previous },
     { bytes, starts }: EncodedEvents = runAll(encodeEvents(changes, previous)),
   ) {
     this.changes = changes;
@@ -43,6 +56,17 @@ export class EventBlock {
   /** The revision of the first event. */
   get firstRevision(): number {
     return (this.changes[0] as Change).revision; // There is at least one.
+  }
+
+  /** Returns the events from a revision on, or undefined if there are none. */
+  from(revision: number): EventBlock | undefined {
+    if (revision <= this.firstRevision) return this;
+    const first = this.changes.findIndex((change) => change.revision >= revision);
+    const offset = this.starts[first];
+    if (offset === undefined) return undefined;
+    const starts = this.starts.slice(first).map((start) => start - offset);
+    const bytes = this.bytes.subarray(offset);
+    return new EventBlock(this.changes.slice(first), this, { bytes, starts });
   }
 
   /** Splits the events into parts of at most `bytesMax` bytes. A single larger event is not split. */
@@ -61,30 +85,46 @@ export class EventBlock {
   }
 }
 
-export function* encodeEvents(
+/** Encodes the next block of `changes`. It has whole revisions, and at least one. */
+export function* encodeBlock(
+  store: MvccStore,
   changes: readonly Change[],
-  previous: PreviousBytes | undefined,
-): Steps<EncodedEvents> {
-  const before: (Uint8Array | undefined)[] = [];
+  { first, to, hasPrevious, bytesMax }: BlockOptions,
+): Steps<EventBlock, Wait> {
+  const previous = hasPrevious ? new PreviousValues(store, changes, first) : undefined;
+  if (previous) yield* previous.read(bytesMax);
+  const end = previous ? first + previous.values.length : changes.length;
+  const part = end - first === changes.length ? changes : changes.slice(first, end);
+  const revision = (changes[end]?.revision ?? to + 1) - 1;
+  return new EventBlock(part, { revision }, yield* encodeEvents(part, previous?.values ?? []));
+}
+
+function* encodeEvents(changes: readonly Change[], previous: Previous): Steps<EncodedEvents> {
   const starts: number[] = [];
   let length = 0;
   for (const change of changes) {
-    if (previous) before.push(previous(change));
+    const before = previous[starts.length];
     starts.push(length);
-    length += fieldBytes(eventBytes(change, before.at(-1)));
+    length += fieldBytes(eventBytes(change, before));
     if (starts.length % STEP_EVENTS === 0) yield STEP_EVENTS;
   }
   const bytes = new Uint8Array(length);
   let offset = 0;
   let count = 0;
+  let stepEnd = STEP_BYTES;
   for (const change of changes) {
-    offset = writeEvent(bytes, offset, { change, previous: before[count++] });
-    if (count % STEP_EVENTS === 0) yield STEP_EVENTS;
+    offset = writeEvent(bytes, offset, { change, previous: previous[count++] });
+    if (offset < stepEnd) continue;
+    stepEnd = offset + STEP_BYTES;
+    yield STEP_EVENTS;
   }
   return { bytes, starts };
 }
 
-function eventBytes({ type, bytes }: Change, previous: Uint8Array | undefined): number {
+function eventBytes(
+  { type, bytes }: Pick<Change, "type" | "bytes">,
+  previous: Uint8Array | undefined,
+): number {
   let length = fieldBytes(bytes.length);
   if (type === EventType.DELETE) length += 2;
   if (previous) length += fieldBytes(previous.length);
@@ -103,7 +143,8 @@ function writeEvent(
   offset: number,
   event: { readonly change: Change; readonly previous: Uint8Array | undefined },
 ): number {
-  const { change, previous } = event;
+  const { previous } = event;
+  const change = { type: event.change.type, bytes: event.change.bytes };
   let at = writeTagAndLength(into, offset, {
     tag: EVENTS_TAG,
     length: eventBytes(change, previous),

@@ -6,14 +6,16 @@
  * watchers read all changes in cohorts. A watcher with a full sink waits until the sink has room.
  */
 import { isSingleKey, type KeyRange } from "../mvcc/key-range.js";
-import { type Change, changeType } from "../mvcc/change.js";
-import { changesOfKeys, entriesOfKeys } from "../mvcc/changes-of-keys.js";
+import type { Change } from "../mvcc/change.js";
+import { entriesOfKeys, readChange } from "../mvcc/changes-of-keys.js";
+import type { IndexEntry } from "../mvcc/keys/index-entry.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { ReadGate } from "../mvcc/read-gate.js";
-import { AFTER_ALL } from "../mvcc/revision.js";
+import { AFTER_ALL, type Revision } from "../mvcc/revision.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import { changesFor, Cohort, type CohortServices } from "./cohort.js";
-import { EventBlock } from "./event-block.js";
+import { encodeBlock } from "./event-block.js";
 import { bytesOf, type RecentChanges } from "./recent-changes.js";
+import { WaitingSteps } from "./waiting-steps.js";
 import { PREV_KV, type Watcher, type WatchSink } from "./watcher.js";
 import type { WatchLimits } from "./watch-limits.js";
 
@@ -29,10 +31,14 @@ interface UnsyncedWatchersDependencies {
   readonly onCompacted: (watcher: Watcher, compactRevision: number) => void;
 }
 
-/** Number of revisions that are read from the store between two checks of the time. */
-const REVISIONS_A_LOOK = 8;
-/** The blocks that are read for one slice of a few keys. Each change may be in another block. */
-const SLICE_READ_BYTES = 1024 * 1024;
+/** Changes that are complete up to the revision `to`. */
+interface Slice<Item> {
+  readonly items: readonly Item[];
+  readonly to: number;
+}
+
+/** Maximum number of changes in a slice of a few keys. Each of them may keep another block alive. */
+const ALONE_CHANGES_MAX = 256;
 
 export class UnsyncedWatchers {
   readonly #dependencies: UnsyncedWatchersDependencies;
@@ -40,15 +46,14 @@ export class UnsyncedWatchers {
   readonly #waiting = new Map<number, Cohort>();
   /** Cohorts that are processing a slice. */
   #busy: Cohort[] = [];
+  /** Watchers that need older changes. Those with many keys move to a cohort when their turn comes. */
   readonly #alone = new Set<Watcher>();
+  /** The slice of the first of them. */
+  #aloneSlice: { readonly watcher: Watcher; readonly steps: WaitingSteps } | undefined;
   readonly #stalled = new Map<WatchSink, Set<Watcher>>();
-  readonly #cohortGate: ReadGate;
-  readonly #aloneGate: ReadGate;
 
   constructor(dependencies: UnsyncedWatchersDependencies) {
     this.#dependencies = dependencies;
-    this.#cohortGate = new ReadGate(dependencies.store.reads);
-    this.#aloneGate = new ReadGate(dependencies.store.reads);
   }
 
   get isEmpty(): boolean {
@@ -63,20 +68,29 @@ export class UnsyncedWatchers {
   /** Adds a watcher that has no place yet. Its `from` decides where it goes. */
   place(watcher: Watcher): void {
     if (watcher.isCancelled) return;
-    const { store, recent, cohorts, onCaughtUp, onCompacted } = this.#dependencies;
+    const { store, recent, onCaughtUp, onCompacted } = this.#dependencies;
     const { from } = watcher;
     if (from > store.revision) {
       onCaughtUp(watcher);
     } else if (from < store.compactRevision) {
       onCompacted(watcher, store.compactRevision);
-    } else if (!recent.has(from) && this.#hasFewKeys(watcher.range)) {
+    } else if (!recent.has(from)) {
       watcher.place = "alone";
       this.#alone.add(watcher);
     } else {
-      let cohort = this.#waiting.get(from);
-      if (!cohort) this.#waiting.set(from, (cohort = new Cohort(from, cohorts)));
-      cohort.add(watcher);
+      this.#addToCohort(watcher);
     }
+  }
+
+  #addToCohort(watcher: Watcher): void {
+    const { from } = watcher;
+    let cohort = this.#waiting.get(from);
+    if (!cohort) this.#waiting.set(from, (cohort = new Cohort(from, this.#dependencies.cohorts)));
+    cohort.add(watcher);
+  }
+
+  addBusy(cohort: Cohort): void {
+    this.#busy.push(cohort);
   }
 
   addWatchers(watchers: readonly Watcher[]): void {
@@ -97,6 +111,7 @@ export class UnsyncedWatchers {
     watcher.place = undefined;
     if (place === "alone") {
       this.#alone.delete(watcher);
+      if (this.#aloneSlice?.watcher === watcher) this.#aloneSlice = undefined;
     } else if (place === "stalled") {
       const watchers = this.#stalled.get(sink);
       watchers?.delete(watcher);
@@ -114,16 +129,22 @@ export class UnsyncedWatchers {
     this.#busy = [];
     this.#waiting.clear();
     this.#alone.clear();
+    this.#aloneSlice = undefined;
     return watchers;
   }
 
   /** Continues until the time is up. Returns true if any watcher made progress. */
   run(): boolean {
     let hasMoved = this.#resumeStalled();
-    // The three kinds of work take turns, so that no kind can delay the others with a long history
+    // The four kinds of work take turns, so that no kind can delay the others with a long history
     // or with many watchers.
     do {
-      const moved = [this.#stepRecentCohort(), this.#stepSingleWatcher(), this.#stepOldCohort()];
+      const moved = [
+        this.#stepRecentCohort(),
+        this.#stepSingleWatcher(),
+        this.#stepOldCohort(),
+        this.#stepApartCohort(),
+      ];
       if (!moved.includes(true)) break;
       hasMoved = true;
     } while (!this.#dependencies.isTimeUp());
@@ -140,15 +161,6 @@ export class UnsyncedWatchers {
       hasMoved = true;
     }
     return hasMoved;
-  }
-
-  #hasFewKeys(range: KeyRange): boolean {
-    if (isSingleKey(range)) return true;
-    const { store, limits } = this.#dependencies;
-    if (!store.phase.is("idle")) return false;
-    let count = 0;
-    store.index.forEach(range, AFTER_ALL, () => ++count > limits.aloneKeys);
-    return count <= limits.aloneKeys;
   }
 
   // ── In cohorts ───────────────────────────────────────────────────────────────────────────────
@@ -170,28 +182,32 @@ export class UnsyncedWatchers {
 
   /** Like `#stepRecentCohort`, for cohorts that need older changes from the store. */
   #stepOldCohort(): boolean {
-    const { recent, store, limits } = this.#dependencies;
+    const { recent, store } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => !recent.has(position));
     if (!cohort || cohort.isWaiting) return false;
-    if (cohort.isPreparing && cohort.position < store.compactRevision) {
+    // A watcher that is about to join would otherwise need the same slice again.
+    const [undecided] = this.#alone;
+    if (!cohort.isBusy && undecided?.from === cohort.position) return false;
+    // Single-key watchers joined this cohort while its position was still within the recent
+    // changes. Now each of them continues alone.
+    if (cohort.position < store.compactRevision || (!cohort.isBusy && cohort.hasSingleKeys)) {
       this.#removeCohort(cohort);
       this.addWatchers(cohort.removeAll());
       return true;
     }
     if (!cohort.isBusy) {
-      const from = { main: cohort.position, sub: 0 };
-      if (!this.#cohortGate.tryPass(() => store.log.wantFrom(from, limits.sliceBytes)))
-        return false;
       this.#waiting.delete(cohort.position);
-      // Single-key watchers joined this cohort while its position was still within the recent
-      // changes. Now each of them continues alone.
-      if (cohort.position < store.compactRevision || cohort.hasSingleKeys) {
-        this.addWatchers(cohort.removeAll());
-        return true;
-      }
-      const end = recent.isEmpty ? store.revision : recent.first - 1;
-      this.#beginSliceFromStore(cohort, Math.min(end, next - 1));
+      const end = Math.min(recent.isEmpty ? store.revision : recent.first - 1, next - 1);
+      cohort.begin((collect) => this.#readFromStore({ from: cohort.position, end }, collect));
     }
+    this.#run(cohort);
+    return true;
+  }
+
+  /** Runs only the oldest of these cohorts, because each needs memory for its whole response. */
+  #stepApartCohort(): boolean {
+    const cohort = this.#busy.find(({ isApart }) => isApart);
+    if (!cohort || cohort.isWaiting) return false;
     this.#run(cohort);
     return true;
   }
@@ -204,7 +220,7 @@ export class UnsyncedWatchers {
     readonly cohort: Cohort | undefined;
     readonly next: number;
   } {
-    let cohort = this.#busy.find(({ position }) => matches(position));
+    let cohort = this.#busy.find(({ position, isApart }) => !isApart && matches(position));
     let next = Number.POSITIVE_INFINITY;
     if (cohort) return { cohort, next };
     for (const [position, other] of this.#waiting) {
@@ -218,33 +234,35 @@ export class UnsyncedWatchers {
     return { cohort, next };
   }
 
-  #beginSliceFromStore(cohort: Cohort, end: number): void {
-    const { store, limits, isTimeUp } = this.#dependencies;
-    const transactions: (readonly Change[])[] = [];
-    let to = cohort.position - 1;
-    let bytes = 0;
-    while (to < end && bytes < limits.sliceBytes && transactions.length < limits.sliceRevisions) {
-      const { changes, next } = store.changesAt(to + 1);
-      // A large revision gets a slice of its own, and is read in parts.
-      if (next !== undefined && transactions.length > 0) break;
-      to++;
-      if (next !== undefined) return cohort.begin(readInParts(store, to), to);
-      transactions.push(changes);
-      bytes += bytesOf(changes);
-      if (transactions.length % REVISIONS_A_LOOK === 0 && isTimeUp()) break;
+  *#readFromStore(
+    { from, end }: { readonly from: number; readonly end: number },
+    collect: (changes: readonly Change[]) => void,
+  ): Steps<number, Wait> {
+    const { store, limits } = this.#dependencies;
+    const last = Math.min(end, from + limits.sliceRevisions - 1);
+    let main = from;
+    for (let bytes = 0; main <= last && bytes < limits.sliceBytes; main++) {
+      for (let sub: number | undefined = 0; sub !== undefined;) {
+        const start: Revision = { main, sub };
+        const { changes, next } = yield* store.reads.read(
+          () => store.changesAt(start, limits.sliceBytes),
+          () => store.log.wantFrom(start, limits.sliceBytes),
+        );
+        collect(changes);
+        bytes += bytesOf(changes);
+        sub = next;
+        yield changes.length;
+      }
     }
-    cohort.begin(transactions, to);
+    return main - 1;
   }
 
   #run(cohort: Cohort): void {
     const { store, isTimeUp } = this.#dependencies;
+    if (!this.#busy.includes(cohort)) this.#busy.push(cohort);
     const isDone = cohort.run(isTimeUp);
-    this.#busy = this.#busy.filter((other) => other !== cohort);
-    if (cohort.size === 0) return;
-    if (!isDone) {
-      this.#busy.push(cohort);
-      return;
-    }
+    if (isDone || cohort.size === 0) this.#busy = this.#busy.filter((other) => other !== cohort);
+    if (!isDone || cohort.size === 0) return;
     const other = this.#waiting.get(cohort.position);
     if (cohort.position > store.revision) this.addWatchers(cohort.removeAll());
     else if (other) this.#merge(cohort, other);
@@ -265,76 +283,90 @@ export class UnsyncedWatchers {
 
   // ── Alone ────────────────────────────────────────────────────────────────────────────────────
 
-  /** Reads one slice of the history for the first waiting watcher. */
+  /** Continues one slice of the history for the first waiting watcher. */
   #stepSingleWatcher(): boolean {
+    const { store, isTimeUp } = this.#dependencies;
     const [watcher] = this.#alone;
-    if (!watcher || !this.#aloneGate.tryPass(() => this.#lookUpSlice(watcher))) return false;
-    this.#alone.delete(watcher);
-    watcher.place = undefined;
-    const { store, cohorts } = this.#dependencies;
-    const { range, from, variant } = watcher;
-    if (from < store.compactRevision) {
+    if (!watcher) return false;
+    if (watcher.from < store.compactRevision) {
+      this.remove(watcher);
       this.place(watcher);
       return true;
     }
-    const { slice, to } = this.#sliceOf(range, from);
-    const changes = changesFor(slice, watcher);
-    if (changes.length > 0) {
-      const previous = (variant & PREV_KV) === 0 ? {} : { previous: cohorts.previous };
-      if (!cohorts.offer(watcher, new EventBlock(changes, { revision: to, ...previous }))) {
-        this.stall(watcher);
-        return true;
-      }
-    }
-    watcher.from = to + 1;
-    this.place(watcher);
+    this.#aloneSlice ??= {
+      watcher,
+      steps: new WaitingSteps(this.#serveAlone(watcher), store.reads),
+    };
+    const { steps } = this.#aloneSlice;
+    if (steps.isWaiting) return false;
+    steps.run(isTimeUp);
     return true;
   }
 
-  /** The dry run of `#sliceOf`. That reads one change after the end of the slice. */
-  #lookUpSlice({ range, from, variant }: Watcher): void {
+  /** Ends by giving the watcher its next place. */
+  *#serveAlone(watcher: Watcher): Steps<void, Wait> {
+    const { store, cohorts, limits } = this.#dependencies;
+    const entries = yield* store.reads.read(() => this.#listEntries(watcher));
+    if (!entries) {
+      this.remove(watcher);
+      return this.#addToCohort(watcher);
+    }
+    const { items, to } = yield* this.#readChanges(entries);
+    const changes = changesFor(items, watcher);
+    const hasPrevious = (watcher.variant & PREV_KV) !== 0;
+    for (let first = 0; first < changes.length;) {
+      const options = { first, to, hasPrevious, bytesMax: limits.sliceBytes };
+      const block = yield* encodeBlock(store, changes, options);
+      if (!cohorts.offer(watcher, block)) {
+        this.remove(watcher);
+        return this.stall(watcher);
+      }
+      watcher.from = block.revision + 1;
+      first += block.changes.length;
+    }
+    watcher.from = to + 1;
+    this.remove(watcher);
+    this.place(watcher);
+  }
+
+  /** Returns the index's entries for the watcher's next changes, or undefined if its range has many keys. */
+  #listEntries({ range, from }: Watcher): Slice<IndexEntry> | undefined {
+    const { store } = this.#dependencies;
+    if (!this.#hasFewKeys(range)) return undefined;
+    const items: IndexEntry[] = [];
+    for (const entry of entriesOfKeys(store.index, range, from)) {
+      if (entry.main > store.revision) break; // The transaction has not ended yet.
+      if (items.length >= ALONE_CHANGES_MAX && entry.main !== items.at(-1)?.main) {
+        return { items, to: entry.main - 1 };
+      }
+      items.push(entry);
+    }
+    return { items, to: store.revision };
+  }
+
+  #hasFewKeys(range: KeyRange): boolean {
+    if (isSingleKey(range)) return true;
     const { store, limits } = this.#dependencies;
     let count = 0;
-    for (const entry of entriesOfKeys(store.index, range, from)) {
-      const isLast =
-        count++ === limits.sliceRevisions || store.reads.wantedBytes > 2 * SLICE_READ_BYTES;
-      store.log.want(entry);
-      if (isLast) return;
-      if ((variant & PREV_KV) === 0) continue;
-      store.lookUpPrevious({
-        key: entry.key,
-        revision: entry.main,
-        type: changeType(entry.version),
-      });
-    }
+    store.index.forEach(range, AFTER_ALL, () => ++count > limits.aloneKeys);
+    return count <= limits.aloneKeys;
   }
 
-  /** Returns the next changes of a few keys. They are complete up to revision `to`. */
-  #sliceOf(range: KeyRange, from: number): { readonly slice: Change[]; readonly to: number } {
+  /** Reads whole revisions, up to the size of a slice. */
+  *#readChanges({ items: entries, to }: Slice<IndexEntry>): Steps<Slice<Change>, Wait> {
     const { store, limits } = this.#dependencies;
-    const slice: Change[] = [];
-    const readBytesMax = store.log.readBytes + SLICE_READ_BYTES;
+    const want = (at: number): void => store.log.want(entries[at] as IndexEntry); // In range.
+    const items: Change[] = [];
     let bytes = 0;
-    for (const change of changesOfKeys(store, range, from)) {
-      const { revision } = change;
-      if (revision > store.revision) break; // The transaction has not ended yet.
-      const isPastDryRun =
-        slice.length >= limits.sliceRevisions || store.log.readBytes > readBytesMax;
-      const isFull = bytes >= limits.sliceBytes || (store.reads.isSlow && isPastDryRun);
-      if (isFull && slice.length > 0 && revision !== slice.at(-1)?.revision)
-        return { slice, to: revision - 1 };
-      slice.push(change);
-      bytes += bytesOf([change]);
+    for (const [at, entry] of entries.entries()) {
+      const isFull = bytes >= limits.sliceBytes;
+      if (isFull && entry.main !== items.at(-1)?.revision) return { items, to: entry.main - 1 };
+      yield store.reads.readAheadFrom(at, entries.length, want) ?? 1;
+      const change = readChange(store.log, entry);
+      items.push(change);
+      bytes += change.bytes.length;
     }
-    return { slice, to: store.revision };
-  }
-}
-
-function* readInParts(store: MvccStore, revision: number): Generator<readonly Change[]> {
-  for (let sub: number | undefined = 0; sub !== undefined;) {
-    const { changes, next } = store.changesAt(revision, sub);
-    yield changes;
-    sub = next;
+    return { items, to };
   }
 }
 
@@ -356,5 +388,11 @@ export function beginRecentSlice(
     transactions.push(changes);
     bytes += bytesOf(changes);
   }
-  cohort.begin(transactions, to);
+  cohort.begin(function* (collect) {
+    for (const changes of transactions) {
+      collect(changes);
+      yield changes.length;
+    }
+    return to;
+  });
 }

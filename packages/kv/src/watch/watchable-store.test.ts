@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8, VirtualClock } from "@sagong/base";
 import fc from "fast-check";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { EventType } from "../gen/kv.js";
 import type { Event } from "../gen/kv.js";
 import { DeleteRangeRequest, PutRequest, TxnRequest, WatchResponse } from "../gen/rpc.js";
@@ -80,6 +80,43 @@ describe("WatchableStore", () => {
       200_000,
     );
     expect(walks).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    { start: "", end: undefined },
+    { start: "k1", end: "k2" },
+  ])("counts the previous values towards the size of a response for %j", (range) => {
+    const fixture = new StateFixture();
+    for (let i = 100; i < 130; i++) fixture.put(`k${i}`, "v".repeat(50_000));
+    const startRevision = fixture.store.revision + 1;
+    const live = watch(fixture, { range, prevKv: true });
+    const offers = vi.spyOn(RecordingSink.prototype, "offer");
+    onTestFinished(() => offers.mockRestore());
+    fixture.isBatching = true;
+    for (let i = 100; i < 130; i++) fixture.delete(`k${i}`);
+    fixture.watchable.flush();
+    for (let i = 0; i < 2; i++) fixture.watchable.expireRecent();
+    const late = watch(fixture, { range, prevKv: true, startRevision });
+    catchUp(fixture);
+    expect([live.events.length, late.events]).toEqual([30, live.events]);
+    expect(offers.mock.calls.map(([, { changes }]) => changes.length)).toEqual(Array(20).fill(3));
+  });
+
+  it("serves other watchers while one needs the previous values of a large deletion", () => {
+    const clock = { nowMs: 0, monotonicMs: () => clock.nowMs++ };
+    const fixture = new StateFixture({ clock });
+    for (let i = 0; i < 60; i++) fixture.put(`k${i}`, "old");
+    const slow = watch(fixture, { prevKv: true });
+    const other = watch(fixture);
+    fixture.delete("k", "l");
+    fixture.put("next", "");
+    while (other.events.length < 61) fixture.watchable.syncWatchers();
+    expect(slow.events).toEqual([]);
+    catchUp(fixture);
+    expect([slow.events, slow.previous]).toEqual([
+      other.events,
+      [...Array(60).fill("old"), undefined],
+    ]);
   });
 
   it("handles key ranges that are crafted to unbalance a tree with a known seed", () => {

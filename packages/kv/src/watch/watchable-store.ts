@@ -69,10 +69,10 @@ export class WatchableStore {
     const cohorts: CohortServices = {
       seed,
       store,
-      sliceKeys: store.limits.sliceKeys,
-      previous: (change) => store.previousKvBytes(change),
+      sliceBytes: limits.sliceBytes,
       offer: (watcher, block) => this.#offer(watcher, block),
       onRefused: (watcher) => this.#unsynced.stall(watcher),
+      onSetApart: (cohort) => this.#unsynced.addBusy(cohort),
     };
     this.#head = new Cohort(0, cohorts);
     this.#unsynced = new UnsyncedWatchers({

@@ -39,7 +39,7 @@ export class PendingApplies {
     return this.#entries.length === 0 && !this.#stateMachine.isPaused;
   }
 
-  /** Defined while the state machine reads what the next entries need. */
+  /** Defined while the state machine reads what its next slice or the next entries need. */
   get preparation(): Promise<void> | undefined {
     return this.#preparation;
   }
@@ -57,11 +57,13 @@ export class PendingApplies {
 
   /** Applies as many entries as one turn allows. The rest follow in later turns. */
   applyNow(): void {
+    if (this.#preparation) return;
     if (this.#stateMachine.isPaused) {
-      if (!this.#isDeferred) this.#stateMachine.resume?.();
-      return this.applySoon();
+      if (this.#isDeferred) return;
+      this.#stateMachine.resume?.();
+      return this.#continueLater();
     }
-    if (this.#entries.length === 0 || this.#preparation) return;
+    if (this.#entries.length === 0) return;
     let [count, bytes] = [0, 0];
     for (const { data } of this.#entries) {
       if (count > 0 && bytes + data.length > TURN_BYTES) break;
@@ -76,10 +78,16 @@ export class PendingApplies {
     this.#entries = isAll ? [] : this.#entries.slice(count);
     this.#bytes -= bytes;
     this.#stateMachine.apply(share);
-    this.applySoon();
+    this.#continueLater();
   }
 
-  #applyAfter(preparation: Promise<void>): void {
+  #continueLater(): void {
+    const { pendingRead } = this.#stateMachine;
+    if (pendingRead) this.#applyAfter(pendingRead);
+    else this.applySoon();
+  }
+
+  #applyAfter(preparation: Promise<unknown>): void {
     this.#preparation = preparation.then(() => {
       this.#preparation = undefined;
       this.applySoon();

@@ -32,6 +32,11 @@ export interface StateMachine {
    * calls `resume` once per turn, and passes on no entries.
    */
   readonly isPaused?: boolean;
+  /**
+   * Defined if the paused work waits for the disk. The node calls `resume` after it, but an earlier call
+   * must have the same result. The promise must not reject.
+   */
+  readonly pendingRead?: Promise<unknown> | undefined;
   resume?(): void;
   /** Makes everything that is applied durable. Resolves with the applied index that this covers. */
   flush(): Promise<LogIndex>;

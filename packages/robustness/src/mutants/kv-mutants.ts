@@ -149,9 +149,9 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/apply/txn.ts`,
     edits: [
       {
-        find: "op ? run(op)",
+        find: "op ? runner.run(op)",
         replace:
-          "op && (responses.length === 0 || responses.length < chosenOps(request, path).length - 1) ? run(op)",
+          "op && (responses.length === 0 || responses.length < chosenOps(request, path).length - 1) ? runner.run(op)",
       },
     ],
     expects: ["linearizable", "no-crash"],

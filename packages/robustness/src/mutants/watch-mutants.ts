@@ -62,8 +62,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     file: `${KV}/watch/unsynced-watchers.ts`,
     edits: [
       {
-        find: "(variant & PREV_KV) === 0 ? {} : { previous: cohorts.previous };",
-        replace: "{};",
+        find: "(watcher.variant & PREV_KV) !== 0;",
+        replace: "false;",
       },
     ],
     expects: ["watch-prev-kv"],

@@ -1,0 +1,51 @@
+import { decodeUtf8 } from "@sagong/base";
+import { describe, expect, it } from "vitest";
+import { KeyValue } from "../gen/kv.js";
+import { runAll } from "../mvcc/steps.js";
+import { StateFixture } from "../testing/state-fixture.js";
+import { PreviousValues } from "./previous-values.js";
+
+const KEYS = 1_000;
+const VALUE_BYTES = 300;
+
+/** Deletes keys that were written in a scattered order. The cache holds two blocks, and each read gets new memory. */
+function deleteScatteredKeys() {
+  const fixture = new StateFixture(undefined, { heldBytesMax: 240_000 });
+  const { store, backend } = fixture;
+  for (let i = 0; i < KEYS; i++) {
+    const key = `k${(i * 389) % KEYS}`;
+    fixture.put(key, key.padEnd(VALUE_BYTES));
+  }
+  backend.commit();
+  const get = backend.get.bind(backend);
+  backend.get = (key) => get(key)?.slice();
+  fixture.delete("k", "l");
+  const { changes } = store.changesAt({ main: store.revision, sub: 0 }, Infinity);
+  return { fixture, store, changes, previous: new PreviousValues(store, changes, 0) };
+}
+
+describe("PreviousValues.read()", () => {
+  it("reads and holds less than twice the size of the values", () => {
+    const { store, changes, previous } = deleteScatteredKeys();
+    const { readBytes } = store.reads;
+    runAll(previous.read(1));
+    const values = previous.values.map((bytes) => bytes && KeyValue.decode(bytes).value);
+    expect(values.map((value) => value && decodeUtf8(value).trim())).toEqual(
+      changes.map(({ key }) => key),
+    );
+    expect(store.reads.readBytes - readBytes).toBeLessThan(2 * store.log.bytes);
+    const buffers = [...new Set(previous.values.map((bytes) => bytes?.buffer))];
+    const heldBytes = buffers.reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0);
+    expect(heldBytes).toBeLessThan(2 * KEYS * VALUE_BYTES);
+  });
+
+  it("leaves out the values that a compaction removes during a pause", () => {
+    const { fixture, store, previous } = deleteScatteredKeys();
+    const steps = previous.read(1);
+    while (previous.values[0] === undefined) steps.next();
+    fixture.compact(store.revision);
+    fixture.cleanUp(KEYS);
+    runAll(steps);
+    expect(previous.values.filter((bytes) => bytes === undefined)).toHaveLength(KEYS - 1);
+  });
+});

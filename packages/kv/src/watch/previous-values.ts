@@ -1,0 +1,115 @@
+/**
+ * Reads the pairs that changes have replaced, for watchers with `prev_kv`. The pairs may be scattered
+ * over the whole store. They are copied, so that they do not keep their blocks alive. Those of a large
+ * revision are read in the order in which they were written, so that each block is read once.
+ */
+import { uninitializedBytes } from "@sagong/base";
+import type { Change } from "../mvcc/change.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { Revision } from "../mvcc/revision.js";
+import { BYTES_PER_KEY, type Steps, type Wait } from "../mvcc/steps.js";
+import { isSmallView } from "../mvcc/trim-view.js";
+import { sortPositions } from "./sort-positions.js";
+
+/** A revision with more changes is worth sorting. */
+const UNSORTED_CHANGES_MAX = 32;
+/** Most responses have few events. Their pairs stay views, because a copy would need an allocation. */
+const VIEWS_MAX = 8;
+const CHUNK_BYTES = 64 * 1024;
+
+export class PreviousValues {
+  /** The wire forms, from the first change on. Undefined if the key did not exist, or the pair is compacted. */
+  readonly values: (Uint8Array | undefined)[] = [];
+  readonly #store: MvccStore;
+  readonly #changes: readonly Change[];
+  readonly #first: number;
+  #bytes = 0;
+  #views = 0;
+  #chunk: Uint8Array | undefined;
+  #usedBytes = 0;
+
+  /** Begins with the change at the position `first`. */
+  constructor(store: MvccStore, changes: readonly Change[], first: number) {
+    this.#store = store;
+    this.#changes = changes;
+    this.#first = first;
+  }
+
+  /** Reads whole revisions, up to the one that reaches `bytesMax`. */
+  *read(bytesMax: number): Steps<void, Wait> {
+    const store = this.#store;
+    const { length } = this.#changes;
+    const lookUp = (at: number): void => store.lookUpPrevious(this.#changeAt(at));
+    for (let at = this.#first; at < length && this.#bytes < bytesMax;) {
+      let end = at + 1;
+      while (this.#changes[end]?.revision === this.#changeAt(at).revision) end++;
+      if (end - at > UNSORTED_CHANGES_MAX) {
+        yield* this.#readSorted(at, end - at);
+        at = end;
+      }
+      for (; at < end; at++) {
+        yield store.reads.readAheadFrom(at, length, lookUp) ?? 1;
+        const bytes = store.previousKvBytes(this.#changeAt(at));
+        this.values.push(bytes && this.#keep(bytes));
+      }
+    }
+  }
+
+  *#readSorted(start: number, count: number): Steps<void, Wait> {
+    const store = this.#store;
+    const { reads } = store;
+    const offset = this.values.length;
+    // Arrays of numbers spare the heap an object for each change. The revision 0 means no pair.
+    const mains = new Float64Array(count);
+    const subs = new Uint32Array(count);
+    const find = (at: number): Revision | undefined => store.previousOf(this.#changeAt(start + at));
+    for (let at = 0; at < count; at++) {
+      yield reads.readAheadFrom(at, count, find) ?? 1;
+      const previous = find(at);
+      mains[at] = previous?.main ?? 0;
+      subs[at] = previous?.sub ?? 0;
+      this.values.push(undefined);
+    }
+    const order = yield* sortPositions(mains);
+    const { revision } = this.#changeAt(start);
+    const locate = (rank: number): Revision | undefined => {
+      const at = order[rank] ?? 0;
+      const main = mains[at] ?? 0;
+      // A compaction may have come since the look-up.
+      return main > 0 && revision > store.compactRevision
+        ? { main, sub: subs[at] ?? 0 }
+        : undefined;
+    };
+    const want = (rank: number): void => {
+      const previous = locate(rank);
+      if (previous) store.log.want(previous);
+    };
+    let cost = 0;
+    for (const [rank, at] of order.entries()) {
+      yield reads.readAheadFrom(rank, count, want) ?? cost;
+      const previous = locate(rank);
+      const bytes = previous && this.#keep(store.log.bytesAt(previous));
+      this.values[offset + at] = bytes;
+      cost = 1 + (bytes?.length ?? 0) / BYTES_PER_KEY;
+    }
+  }
+
+  #keep(bytes: Uint8Array): Uint8Array {
+    const { length } = bytes;
+    this.#bytes += length;
+    if (this.#views++ < VIEWS_MAX || !isSmallView(bytes)) return bytes;
+    if (length > CHUNK_BYTES / 8) return new Uint8Array(bytes);
+    if (!this.#chunk || this.#usedBytes + length > CHUNK_BYTES) {
+      this.#chunk = uninitializedBytes(CHUNK_BYTES);
+      this.#usedBytes = 0;
+    }
+    const copy = this.#chunk.subarray(this.#usedBytes, this.#usedBytes + length);
+    copy.set(bytes);
+    this.#usedBytes += length;
+    return copy;
+  }
+
+  #changeAt(at: number): Change {
+    return this.#changes[at] as Change; // Callers pass a position in range.
+  }
+}
