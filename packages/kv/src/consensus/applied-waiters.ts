@@ -2,13 +2,20 @@
  * Tasks that wait until the state machine has applied a given index. The apply path checks for
  * waiters after each batch. If there are none, the check costs one comparison.
  */
-import type { Clock } from "@sagong/base";
+import type { Clock, Timer } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
 
 interface Waiter {
   readonly index: number;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
+}
+
+interface TimeoutOptions {
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+  /** Returns the time at which the state machine last made progress. The timeout counts from then. */
+  readonly lastSliceMs?: () => number;
 }
 
 export class AppliedWaiters {
@@ -38,15 +45,21 @@ export class AppliedWaiters {
    */
   async waitWithTimeout(
     index: number,
-    { clock, timeoutMs }: { readonly clock: Clock; readonly timeoutMs: number },
+    { clock, timeoutMs, lastSliceMs }: TimeoutOptions,
   ): Promise<void> {
     if (index <= this.#applied || this.#closed) return await this.waitFor(index);
     const applied = this.waitFor(index);
     const waiter = this.#waiters.at(-1);
-    const timer = clock.schedule(timeoutMs, () => {
+    const expire = (): void => {
+      const leftMs = (lastSliceMs?.() ?? -Infinity) + timeoutMs - clock.monotonicMs();
+      if (leftMs > 0) {
+        timer = clock.schedule(leftMs, expire);
+        return;
+      }
       this.#waiters = this.#waiters.filter((other) => other !== waiter);
       waiter?.reject(new StoreError("timeout"));
-    });
+    };
+    let timer: Timer = clock.schedule(timeoutMs, expire);
     try {
       await applied;
     } finally {

@@ -9,7 +9,7 @@ interface PendingReadIndex {
   readonly refuse: (error: Error) => void;
 }
 
-function setup(appliedIndex = 10) {
+function setup(appliedIndex = 10, lastSliceMs = () => -Infinity) {
   const clock = new VirtualClock();
   const applied = new AppliedWaiters(appliedIndex);
   const questions: PendingReadIndex[] = [];
@@ -27,6 +27,7 @@ function setup(appliedIndex = 10) {
     applied,
     clock,
     timeoutMs: 7_000,
+    lastSliceMs,
     afterCurrent: queueMicrotask,
   });
   const leaderChanges = (leaderId: bigint): void => {
@@ -127,6 +128,25 @@ describe("LinearizableReads", () => {
     for (let i = 0; i < 14; i++) clock.advance(500);
     expect(await read).toBe("etcdserver: request timed out");
   });
+
+  it.each([
+    [30_000, "not refused"],
+    [20_000, "etcdserver: request timed out"],
+  ])(
+    "wait() outlasts an apply of 30 s whose last slice is at %i ms: %s",
+    async (endMs, expected) => {
+      const { reads, questions, clock, applied } = setup(10, (): number =>
+        Math.min(endMs, clock.monotonicMs()),
+      );
+      const read = captureRefusal(reads.wait());
+      await settle();
+      questions[0]?.answer(11);
+      await settle();
+      clock.advance(30_000);
+      applied.advanceTo(11);
+      expect(await read).toBe(expected);
+    },
+  );
 
   it("close() fails the current round and later reads", async () => {
     const { reads } = setup();

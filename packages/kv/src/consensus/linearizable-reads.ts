@@ -24,6 +24,8 @@ interface LinearizableReadsOptions {
   readonly clock: Clock;
   /** Time after which a read fails with "request timed out". */
   readonly timeoutMs: number;
+  /** Returns the time at which the state machine last made progress. A confirmed read waits while it does. */
+  readonly lastSliceMs?: () => number;
   /** Runs a callback after the work of the current turn of the event loop. */
   readonly afterCurrent: (callback: () => void) => void;
 }

@@ -18,6 +18,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
     leaderId,
     commitIndex: 5,
     appliedIndex: 5,
+    lastSliceMs: -Infinity,
     refusal: undefined as Error | undefined,
   };
   const status = (): RaftStatus => ({
@@ -49,6 +50,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
     clock,
     timeoutMs: 7_000,
     electionTimeoutMs: 1_000,
+    lastSliceMs: () => state.lastSliceMs,
     isRetryable: (error) => error instanceof NoLeader,
     firstId: 100,
     respond: (result) => {
@@ -101,6 +103,34 @@ describe("Proposals", () => {
     expect(await Promise.all([a, b])).toEqual(["a", "b"]);
     expect(await captureRefusal(c)).toBe("refuse c");
   });
+
+  it.each([
+    ["is applied", "done"],
+    ["is not among them", "etcdserver: request timed out"],
+    ["waits for a member that has stopped applying", "etcdserver: request timed out"],
+  ])(
+    "propose() waits while committed entries are applied, until the request %s",
+    async (end, expected) => {
+      const { proposals, clock, state, endTurn } = setup();
+      const outcome = Promise.resolve(proposals.propose(REQUEST)).catch(errorText);
+      endTurn();
+      const work = (seconds: number): void => {
+        for (let i = 0; i < seconds; i++) {
+          state.lastSliceMs = clock.monotonicMs();
+          state.commitIndex++;
+          clock.advance(1_000);
+        }
+      };
+      work(30);
+      expect(proposals.pendingCount).toBe(1);
+      if (end === "is applied") proposals.complete(100, "done");
+      else if (end === "is not among them") {
+        state.appliedIndex = 12;
+        work(1);
+      } else clock.advance(7_000);
+      expect([proposals.pendingCount, await outcome]).toEqual([0, expected]);
+    },
+  );
 
   it("propose() starts a new batch at 512 KiB", () => {
     const { proposals, proposed, endTurn } = setup();

@@ -7,6 +7,8 @@
  * - While there is no leader, batches wait here. They are proposed to the next leader in order.
  * - A batch is never proposed twice. It may be committed although this member has not learned about
  *   it, so a second copy could be applied twice. Its clients get a timeout, as in etcd.
+ * - A batch that may be among the committed entries gets no timeout while the member keeps applying
+ *   them. A client would gain nothing from an unknown outcome, and has its own deadline.
  *
  * Invariant: ids increase, so batches are ordered by deadline, and one timer for the first batch is
  * enough.
@@ -26,6 +28,8 @@ interface ProposalsOptions<Result, Response> {
   /** Maximum time from proposal to result. In etcd, 5 s + 2 × election timeout. */
   readonly timeoutMs: number;
   readonly electionTimeoutMs: number;
+  /** Returns the time at which the state machine last made progress. */
+  readonly lastSliceMs: () => number;
   /** Returns true if a batch that raft has rejected may be retried with a later leader. */
   readonly isRetryable: (error: unknown) => boolean;
   /** The first request id. Ids must be higher than all ids from earlier runs of this member. */
@@ -43,6 +47,8 @@ interface Batch {
   endId: number;
   /** The encoded batch while it waits for a leader. */
   data: Uint8Array | undefined;
+  /** The commit index at the batch's timeout. */
+  overdueIndex?: number;
 }
 
 /** Maximum number of requests that wait for their results. Further requests fail with "too many requests". */
@@ -52,6 +58,8 @@ const PENDING_MAX = 20_000;
  * requests, as in etcd.
  */
 const COMMIT_APPLY_GAP_MAX = 5_000;
+/** Interval at which overdue batches are checked while they wait for committed entries. */
+const OVERDUE_POLL_MS = 100;
 /** A batch that exceeds this size is proposed at once, and another one begins. */
 const BATCH_BYTES = 512 * 1024;
 /** Enough for the requests of one connection in one turn. Larger batches get their own memory. */
@@ -241,19 +249,26 @@ export class Proposals<Result, Response> {
 
   #expire(): void {
     this.#timer = undefined;
-    const { clock, timeoutMs } = this.#options;
+    const { clock, timeoutMs, raft, lastSliceMs } = this.#options;
     const nowMs = clock.monotonicMs();
+    const { commitIndex, appliedIndex } = raft.status();
+    const isApplying = nowMs - lastSliceMs() < timeoutMs;
     this.#dropAnswered();
+    for (const batch of this.#batches) {
+      if (batch.startedMs + timeoutMs > nowMs) break;
+      batch.overdueIndex ??= commitIndex;
+    }
     for (let batch = this.#batches[0]; batch; batch = this.#batches[0]) {
-      const leftMs = batch.startedMs + timeoutMs - nowMs;
-      if (leftMs > 0) {
+      const { startedMs, overdueIndex } = batch;
+      if (overdueIndex === undefined || (isApplying && overdueIndex > appliedIndex)) {
+        const leftMs = overdueIndex === undefined ? startedMs + timeoutMs - nowMs : OVERDUE_POLL_MS;
         this.#timer = clock.schedule(leftMs, () => this.#expire());
         return;
       }
       this.#batches.shift();
       // The batch must not be proposed to a later leader.
       if (this.#waiting[0] === batch) this.#waiting.shift();
-      this.#rejectBatch(batch, this.#timeoutError(batch.startedMs));
+      this.#rejectBatch(batch, this.#timeoutError(startedMs));
     }
   }
 

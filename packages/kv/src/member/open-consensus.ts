@@ -36,7 +36,15 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
   const { medium, auth, machine } = state;
   const timeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * electionTimeoutMs;
   const applied = new AppliedWaiters(machine.appliedIndex);
-  const reads = new LinearizableReads({ raft, applied, clock, timeoutMs, afterCurrent });
+  const lastSliceMs = (): number => machine.lastSliceMs;
+  const reads = new LinearizableReads({
+    raft,
+    applied,
+    clock,
+    timeoutMs,
+    lastSliceMs,
+    afterCurrent,
+  });
   const startup = new StartupGate({
     ...context,
     reads,
@@ -53,6 +61,7 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
     clock,
     timeoutMs,
     electionTimeoutMs,
+    lastSliceMs,
     isRetryable: (error) =>
       error instanceof ProposalRefusedError &&
       (error.reason === "no-leader" || error.reason === "transferring-leadership"),

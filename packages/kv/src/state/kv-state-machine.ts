@@ -107,6 +107,7 @@ export class KvStateMachine implements StateMachine {
   #term: number;
   #slowApplies = 0;
   #pendingRead: Wait | undefined;
+  #lastSliceMs = Number.NEGATIVE_INFINITY;
 
   private constructor(parts: KvStateMachineParts, mark: AppliedMark) {
     this.#parts = parts;
@@ -148,6 +149,11 @@ export class KvStateMachine implements StateMachine {
     return this.#parts.store.phase.is("applying");
   }
 
+  /** The time at which entries, or a slice of them, were last applied. */
+  get lastSliceMs(): number {
+    return this.#lastSliceMs;
+  }
+
   get pendingRead(): Wait | undefined {
     return this.#pendingRead;
   }
@@ -173,6 +179,7 @@ export class KvStateMachine implements StateMachine {
   resume(): void {
     const { store, watchable, clock } = this.#parts;
     try {
+      this.#lastSliceMs = clock.monotonicMs();
       const budget = new WorkBudget(store, { clock, timeMs: SLICE_MS });
       store.reads.isUrgent = true;
       this.#pendingRead = store.phase.continueBatch(budget);
