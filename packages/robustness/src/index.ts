@@ -11,6 +11,7 @@ export { sequenceOf } from "./check/store-sequence.js";
 export { checkNoFailures } from "./check/no-failures.js";
 // Traces, and the simulated world
 export type { TraceEvent, TraceRole } from "./trace/trace.js";
+export { writeMs } from "./simulation/condition-delays.js";
 export { simulate } from "./simulation/simulate.js";
 export { runSimulate } from "./simulation/run-simulate.js";
 // Load generators and faults

@@ -110,7 +110,7 @@ export class Cluster implements SimulatedCluster {
 function scaledLimits(random: Random, { valueBytes }: ClusterConditions): StoreLimits {
   return {
     ...STORE_LIMITS,
-    indexCacheBytes: randomBelow(random, 256 * KIB),
+    indexCacheBytes: MIB,
     directoryCacheBytes: 16 * KIB,
     fetchedBytesMax: Math.max(MIB, 4 * valueBytes),
     recentChangesMax: 200 + randomBelow(random, 2_000),

@@ -13,6 +13,8 @@ import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
 const AUDIT_MS = 2_500;
+/** Hashes of a data set would otherwise take most of a run's CPU time. */
+const DATA_SET_AUDIT_MS = 10_000;
 const TIMEOUT_MS = 3_000;
 /** Distance behind the newest revision, which not all members have yet. */
 const BACK_REVISIONS: readonly [number, number] = [0, 8];
@@ -26,6 +28,7 @@ export interface CompareMemberHashesOptions {
   readonly onHash: (hash: MemberHash) => void;
   /** Whether the run includes compactions. */
   readonly compacts: boolean;
+  readonly hasDataSet: boolean;
 }
 
 export async function compareMemberHashes(
@@ -34,7 +37,7 @@ export async function compareMemberHashes(
 ): Promise<void> {
   const client = new TrafficClient("auditor", run);
   while (!run.isStopping) {
-    await client.pauseBetweenActions(AUDIT_MS);
+    await client.pauseBetweenActions(options.hasDataSet ? DATA_SET_AUDIT_MS : AUDIT_MS);
     const revision = Math.max(1, run.newestRevision - randomBetween(client.random, BACK_REVISIONS));
     await auditHashes(client, revision, options);
     if (options.compacts && randomChance(client.random, COMPACTION_SHARE)) {

@@ -23,7 +23,7 @@ const TXN_PUTS_MAX = 100;
 const TXN_BYTES_MAX = 1_000_000;
 const ACTIONS: readonly [number, number] = [0, 3];
 const ACTION_PAUSE_MS = 500;
-const ROUND_PAUSE_MS = 40_000;
+const ROUND_PAUSE_MS = 80_000;
 
 type DataConditions = Pick<Conditions, "valueBytes" | "keyOrder">;
 

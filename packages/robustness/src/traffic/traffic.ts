@@ -124,7 +124,8 @@ export class Traffic implements TrafficSurges {
     this.#watchers.run("observer", () => watchAllEvents(run));
     const onHash = (hash: MemberHash): number => this.hashes.push(hash);
     const compacts = profile.compactionMs !== undefined;
-    this.#writers.run("auditor", () => compareMemberHashes(run, { onHash, compacts }));
+    const hasDataSet = this.#conditions !== undefined;
+    this.#writers.run("auditor", () => compareMemberHashes(run, { onHash, compacts, hasDataSet }));
     repeatNumbered(profile.watchClients, (i) => {
       const name = `watcher${i}`;
       const isSlow = i <= profile.slowWatchClients;
