@@ -67,6 +67,13 @@ describe("ElectionTimer", () => {
     expect(ticksUntilDue(timer)).toBe(3);
   });
 
+  it("suspectLeader() gives a distant leader the time to connect again", () => {
+    const timer = timerOf(10n);
+    timer.restart();
+    timer.suspectLeader(6);
+    expect(ticksUntilDue(timer)).toBe(8);
+  });
+
   it("resetElapsed() clears the suspicion that the leader has failed", () => {
     const timer = timerOf(10n);
     timer.restart();

@@ -77,10 +77,12 @@ export class ElectionTimer {
     else this.#elapsed = 0;
   }
 
-  suspectLeader(): void {
+  /** Shortens the timeout. `reconnectTicks` gives a distant leader the time to connect again. */
+  suspectLeader(reconnectTicks = 0): void {
     if (this.#suspected) return;
     this.#suspected = true;
-    this.#timeout = Math.min(this.#timeout, this.#elapsed + this.#rankedTimeout());
+    const shortTimeout = this.#elapsed + reconnectTicks + this.#rankedTimeout();
+    this.#timeout = Math.min(this.#timeout, shortTimeout);
   }
 
   #randomizedTimeout(): number {

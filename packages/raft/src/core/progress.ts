@@ -32,6 +32,8 @@ export class Progress {
   isStalled = false;
   /** In the probe state: whether an append is in flight. */
   probing = false;
+  /** Whether an empty append has asked for the follower's position since the last tick. */
+  isAsked = false;
   /** Whether the follower reported that no client uses it. */
   isIdle = false;
   /**
@@ -135,18 +137,6 @@ export class Progress {
     this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
     this.probing = false;
     return true;
-  }
-
-  /**
-   * Handles a heartbeat response. Allows one more append, even if a probe was lost or the window is
-   * full.
-   */
-  resume(): void {
-    this.probing = false;
-    if (this.state === "replicate" && this.isPaused) {
-      const dropped = this.#inflights.shift();
-      this.#inflightBytes -= dropped?.bytes ?? 0;
-    }
   }
 
   #resetState(state: Progress["state"]): void {

@@ -76,6 +76,8 @@ export class Raft {
    * the successor, because no leader contacts a removed member.
    */
   #successor: NodeId | undefined;
+  /** The last term whose leader has resigned. Its appends may arrive after its last heartbeat. */
+  #resignedTerm: Term | undefined;
 
   constructor(
     config: RaftConfig,
@@ -210,9 +212,12 @@ export class Raft {
     if (this.role === "leader" && target !== this.id) this.#leadership.transfer(target);
   }
 
-  reportUnreachable(to: NodeId): void {
+  /** Called when messages to `to` are lost. A new connection would take `reconnectTicks`. */
+  reportUnreachable(to: NodeId, reconnectTicks = 0): void {
     this.replication.reportUnreachable(to);
-    if (this.role === "follower" && this.leader === to) this.#electionTimer.suspectLeader();
+    if (this.role === "follower" && this.leader === to) {
+      this.#electionTimer.suspectLeader(reconnectTicks);
+    }
   }
 
   /** Called when the state machine holds the snapshot that `metadata` describes (§7). */
@@ -280,6 +285,8 @@ export class Raft {
         if (this.role === "leader") this.reads.add(message);
         return;
       case "read-index-response":
+        // The notice of this commit may wait behind large appends.
+        commitFromHeartbeat(this, message.index);
         return this.reads.answer({ context: message.context, index: message.index });
       case "timeout-now":
         if (this.role !== "leader" && !this.isStalled) this.#campaign("vote", { transfer: true });
@@ -295,6 +302,7 @@ export class Raft {
     this.#followLeader(from);
     commitFromHeartbeat(this, commit);
     if (resigns) {
+      this.#resignedTerm = this.term;
       this.#becomeFollower(this.term, undefined);
       if (!this.isStalled) this.#electionTimer.suspectLeader();
       return;
@@ -328,6 +336,7 @@ export class Raft {
     if (this.role === "leader") {
       throw new AssertionError(`two leaders in term ${this.term}: ${this.id} and ${leader}`);
     }
+    if (this.term === this.#resignedTerm) return;
     if (this.role !== "follower" || this.leader !== leader) this.#becomeFollower(this.term, leader);
     this.#electionTimer.resetElapsed();
   }

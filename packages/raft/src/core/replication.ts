@@ -100,7 +100,10 @@ export class Replication {
    * followers to delay. Sends held entries to followers that are no longer delayed.
    */
   tick(): void {
-    for (const progress of this.progress.values()) progress.silentTicks++;
+    for (const progress of this.progress.values()) {
+      progress.silentTicks++;
+      progress.isAsked = false;
+    }
     const isBusy = this.#appends >= this.#leader.config.idleFollowers.appendsATick;
     this.#appends = 0;
     const before = [...this.progress].filter(([, { isDelayed }]) => isDelayed);
@@ -193,7 +196,11 @@ export class Replication {
     this.#sendAll(to, progress);
   }
 
-  /** Handles the answer to a heartbeat: entries that were lost on the way are sent again. */
+  /**
+   * Handles the answer to a heartbeat. Unconfirmed entries may be lost, or still on their way,
+   * because heartbeats overtake them. So they are not repeated. An empty append follows them
+   * instead, and its answer shows what the follower lacks.
+   */
   handleHeartbeatResponse({ from, idle: isIdle, stalled = false }: HeartbeatResponse): void {
     const progress = this.progress.get(from);
     if (!progress) return;
@@ -201,11 +208,14 @@ export class Replication {
     progress.isIdle = isIdle;
     progress.isStalled = stalled;
     progress.silentTicks = 0;
-    progress.resume();
-    if (this.#hasDelayedEntries(progress)) return;
-    if (progress.match < this.#leader.log.lastIndex || progress.state === "probe") {
-      this.#sendOne(from, progress);
-    }
+    if (this.#hasDelayedEntries(progress) || progress.state === "snapshot") return;
+    const { lastIndex } = this.#leader.log;
+    if (progress.match >= lastIndex && progress.state === "replicate") return;
+    if (!progress.isPaused && progress.next <= lastIndex) return this.#sendOne(from, progress);
+    // Each round of reads brings an answer, and so many appends would fill the queue of a slow link.
+    if (progress.isAsked) return;
+    progress.isAsked = true;
+    this.#sendAppend(from, progress, { isEmpty: true });
   }
 
   /**
@@ -228,21 +238,21 @@ export class Replication {
 
   /** Whether a follower could be sent a newer commit index. */
   get hasUnsentCommit(): boolean {
-    const { committed } = this.#leader.log;
-    for (const progress of this.progress.values()) {
-      const { state, sentCommit } = progress;
-      if (state === "replicate" && sentCommit < committed && !this.#hasDelayedEntries(progress))
-        return true;
-    }
+    for (const progress of this.progress.values())
+      if (this.#lacksCommit(progress) && !this.#hasDelayedEntries(progress)) return true;
     return false;
   }
 
   /** Whether a newer commit index could be sent to a follower that has clients. */
   get hasUnsentCommitForClients(): boolean {
-    const { committed } = this.#leader.log;
-    for (const { state, sentCommit, isIdle } of this.progress.values())
-      if (!isIdle && state === "replicate" && sentCommit < committed) return true;
+    for (const progress of this.progress.values())
+      if (!progress.isIdle && this.#lacksCommit(progress)) return true;
     return false;
+  }
+
+  /** Whether the follower was sent entries that are committed, and was not told so. */
+  #lacksCommit({ state, sentCommit, next }: Progress): boolean {
+    return state === "replicate" && sentCommit < Math.min(this.#leader.log.committed, next - 1);
   }
 
   /** Sends the commit index to the followers that have not received it with an append. */
@@ -253,7 +263,7 @@ export class Replication {
   #sendCommitTo(to: NodeId, progress: Progress): void {
     const { id: from, term, log } = this.#leader;
     const commit = log.committed;
-    if (progress.state !== "replicate" || progress.sentCommit >= commit) return;
+    if (!this.#lacksCommit(progress)) return;
     if (this.#hasDelayedEntries(progress)) return; // The entries that are held back will carry it.
     const index = progress.next - 1;
     const logTerm = log.termAt(index);
@@ -290,7 +300,10 @@ export class Replication {
   }
 
   #sendOne(to: NodeId, progress: Progress): void {
-    if (progress.isPaused) return;
+    if (!progress.isPaused) this.#sendAppend(to, progress, { isEmpty: false });
+  }
+
+  #sendAppend(to: NodeId, progress: Progress, { isEmpty }: { readonly isEmpty: boolean }): void {
     const { id: from, term, log, config } = this.#leader;
     const prevIndex = progress.next - 1;
     const prevTerm = log.termAt(prevIndex);
@@ -300,7 +313,7 @@ export class Replication {
       this.#leader.send({ kind: "snapshot", from, to, term, metadata: log.snapshot });
       return;
     }
-    const entries = log.slice(progress.next, config.maxAppendBytes);
+    const entries = isEmpty ? [] : log.slice(progress.next, config.maxAppendBytes);
     const last = prevIndex + entries.length;
     if (entries.length > 0) progress.onSent(last, log.bytesIn(prevIndex, last));
     else if (progress.state === "probe") progress.probing = true;

@@ -140,7 +140,8 @@ class Node implements RaftNode, MemberHost {
         for (const listener of this.#removalListeners) listener();
       },
       unreachable: (peer) => {
-        this.raw.raft.reportUnreachable(peer);
+        const reconnectMs = this.dependencies.transport.reconnectMs?.(peer) ?? 0;
+        this.raw.raft.reportUnreachable(peer, Math.floor(reconnectMs / this.options.heartbeatMs));
         // A peer still counts as reachable if a full queue has dropped a message.
         if (!this.dependencies.transport.isReachable(peer)) this.#leaderWatch.onUnreachable(peer);
       },

@@ -12,17 +12,13 @@ const append = (bytes: number, prevIndex = 0): Message => ({
   entries: [{ index: prevIndex + 1, term: 1, kind: "normal", data: new Uint8Array(bytes) }],
 });
 const heartbeat: Message = { ...envelope, kind: "heartbeat", commit: 0, round: 0 };
-const kinds = (messages: readonly Message[]): string[] => messages.map(({ kind }) => kind);
 
 describe("OutgoingQueue", () => {
-  it("returns heartbeats ahead of queued appends, and keeps the appends in order", () => {
+  it("returns messages in their order", () => {
     const queue = new OutgoingQueue();
-    for (let i = 0; i < 3; i++) queue.push(append(10, i));
-    queue.push(heartbeat);
-    const messages = queue.take(1_000);
-    expect(kinds(messages)).toEqual(["heartbeat", "append", "append", "append"]);
-    const places = messages.map((message) => (message.kind === "append" ? message.prevIndex : -1));
-    expect(places).toEqual([-1, 0, 1, 2]);
+    const messages = [append(10, 0), append(10, 1), append(10, 2)];
+    for (const message of messages) queue.push(message);
+    expect([...queue.take(20), ...queue.take(20)]).toEqual(messages);
     expect(queue.isEmpty).toBe(true);
   });
 
@@ -39,8 +35,6 @@ describe("OutgoingQueue", () => {
     let count = 0;
     while (queue.push(append(1_000_000, count))) count++;
     expect(count).toBe(16);
-    expect(queue.push(heartbeat)).toBe(true);
-    expect(kinds(queue.takeUrgent())).toEqual(["heartbeat"]);
     queue.take(1_000_000);
     expect(queue.push(append(1_000_000))).toBe(true);
     const many = new OutgoingQueue();

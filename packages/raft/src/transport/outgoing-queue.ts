@@ -1,9 +1,4 @@
-/**
- * Messages to one peer that its stream has not accepted yet, limited by number and by bytes. Small
- * urgent messages (heartbeats, votes, reads) go before large ones (appends, proposals), so that a
- * heartbeat does not wait behind megabytes. The order is kept within each of the two groups; raft
- * needs no order between them.
- */
+/** Messages that a peer's stream has not accepted yet, limited by number and by bytes. */
 import type { Message } from "../core/message.js";
 
 /** Maximum number of messages, as in etcd's buffer for one stream. */
@@ -15,12 +10,11 @@ const MESSAGES_MAX = 4_096;
 const BYTES_MAX = 16_777_216;
 
 export class OutgoingQueue {
-  #urgent: Message[] = [];
-  #bulk: Message[] = [];
-  #bulkBytes = 0;
+  #messages: Message[] = [];
+  #bytes = 0;
 
   get isEmpty(): boolean {
-    return this.#urgent.length === 0 && this.#bulk.length === 0;
+    return this.#messages.length === 0;
   }
 
   /**
@@ -29,57 +23,32 @@ export class OutgoingQueue {
    */
   push(message: Message): boolean {
     const bytes = dataBytesOf(message);
-    if (this.#urgent.length + this.#bulk.length >= MESSAGES_MAX) return false;
-    if (this.#bulkBytes > 0 && this.#bulkBytes + bytes > BYTES_MAX) return false;
-    if (isUrgent(message)) this.#urgent.push(message);
-    else this.#bulk.push(message);
-    this.#bulkBytes += bytes;
+    if (this.#messages.length >= MESSAGES_MAX) return false;
+    if (this.#bytes > 0 && this.#bytes + bytes > BYTES_MAX) return false;
+    this.#messages.push(message);
+    this.#bytes += bytes;
     return true;
   }
 
-  /** Removes and returns the next messages: first all urgent ones, then others up to `bytesMax`, but at least one. */
+  /** Removes and returns the next messages, up to `bytesMax`, but at least one. */
   take(bytesMax: number): Message[] {
-    const messages = this.#urgent;
-    this.#urgent = [];
+    const messages = this.#messages;
     let bytes = 0;
     let count = 0;
-    for (const message of this.#bulk) {
+    for (const message of messages) {
       const weight = dataBytesOf(message);
-      if (bytes + weight > bytesMax && messages.length > 0) break;
+      if (bytes + weight > bytesMax && count > 0) break;
       bytes += weight;
       count++;
-      messages.push(message);
     }
-    this.#bulk = count === this.#bulk.length ? [] : this.#bulk.slice(count);
-    this.#bulkBytes -= bytes;
-    return messages;
-  }
-
-  /** Removes and returns only the urgent messages. */
-  takeUrgent(): Message[] {
-    const messages = this.#urgent;
-    this.#urgent = [];
+    this.#messages = messages.splice(count);
+    this.#bytes -= bytes;
     return messages;
   }
 
   clear(): void {
-    this.#urgent = [];
-    this.#bulk = [];
-    this.#bulkBytes = 0;
-  }
-}
-
-function isUrgent({ kind }: Message): boolean {
-  switch (kind) {
-    case "append":
-    case "append-response":
-    // The commit index is only valid for a log that has the earlier appends.
-    case "commit":
-    case "propose":
-    case "snapshot":
-      return false;
-    default:
-      return true;
+    this.#messages = [];
+    this.#bytes = 0;
   }
 }
 

@@ -33,7 +33,7 @@ describe("PeerLink", () => {
         clusterId: 9n,
         self: { nodeId: 1n, url: "" },
         peer: 2n,
-        channel: channel as unknown as Channel, // The part of a channel that a link uses.
+        connect: () => channel as unknown as Channel, // The part of a channel that a link uses.
       },
       {
         clock: realClock(),
@@ -44,7 +44,7 @@ describe("PeerLink", () => {
         onRoundTrip: () => {},
       },
     );
-    await vi.waitFor(() => expect(streams).toBeGreaterThan(5));
+    await vi.waitFor(() => expect(streams).toBeGreaterThan(10));
     expect(probes).toBeLessThanOrEqual(1);
     await link.close();
     expect(probes).toBe(0);

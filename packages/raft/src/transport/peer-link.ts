@@ -1,11 +1,12 @@
 /**
- * The outgoing connection to one peer: a queue of messages, and one long-lived stream that sends
- * them in batches, one per turn. Without a stream, messages are dropped, because old raft messages
- * are useless.
+ * The outgoing link to one peer: two long-lived streams, each on its own TCP connection. The bulk
+ * stream carries entries, and the control stream everything else. Streams of one connection would
+ * not do, because a heartbeat would wait behind the megabytes in the socket's buffer.
  *
- * `flush` passes messages directly to the stream as long as the stream has accepted the earlier
- * ones. Both the bytes that the stream has not accepted (`UNTAKEN_BYTES_MAX`) and the queue behind
- * it are limited. Sending never waits.
+ * L1 the link is up only while both streams are. A leader that cannot send entries therefore sends
+ *    no heartbeats either, and is replaced.
+ * L2 messages are dropped while the link is down, because old raft messages are useless.
+ * L3 both streams use the same method and handshake, so the peer need not tell them apart.
  */
 import {
   Backoff,
@@ -15,28 +16,19 @@ import {
   type Logger,
   sleep,
 } from "@sagong/base";
-import {
-  type Channel,
-  type DuplexCall,
-  HealthCheckRequest,
-  HealthService,
-  RpcError,
-  StatusCode,
-} from "@sagong/rpc";
+import { type Channel, HealthCheckRequest, HealthService, RpcError, StatusCode } from "@sagong/rpc";
 import type { Message } from "../core/message.js";
 import type { NodeId } from "../core/types.js";
-import { type ExchangeAck, type MessageBatch, PeerService } from "../gen/raft.js";
 import { ENTRY_FORMAT } from "../storage/entry-format.js";
-import { encodeMessages } from "./message-codec.js";
-import { OutgoingQueue } from "./outgoing-queue.js";
+import { PeerStream } from "./peer-stream.js";
 import type { PeerAddress } from "./transport.js";
 
 interface PeerLinkOptions {
   readonly clusterId: bigint;
   readonly self: PeerAddress;
   readonly peer: NodeId;
-  /** The channel to the peer. The link closes it. */
-  readonly channel: Channel;
+  /** Opens a channel to the peer. The link closes it. */
+  readonly connect: () => Channel;
 }
 
 interface PeerLinkDependencies {
@@ -50,20 +42,10 @@ interface PeerLinkDependencies {
   readonly onRoundTrip: (seconds: number) => void;
 }
 
-/** Maximum bytes of one batch. A single append may be as large (`maxAppendBytes`). */
-const BATCH_BYTES_MAX = 1_048_576;
-/**
- * Maximum bytes that may wait for the stream's flow control. Above this limit, only urgent messages
- * are passed on.
- */
-const UNTAKEN_BYTES_MAX = 1_048_576;
-/**
- * The limit for urgent messages. They are small, but would pile up forever if the peer stopped
- * reading.
- */
-const UNTAKEN_URGENT_BYTES_MAX = 2 * UNTAKEN_BYTES_MAX;
 /** Milliseconds between measurements of the round-trip time. */
 const PROBE_MS = 5_000;
+/** The first measurements follow each other sooner, because a peer that starts answers slowly. */
+const PROBES: BackoffPolicy = { firstMs: 250, maxMs: PROBE_MS };
 /** Pauses between attempts. They stay short: the next election needs a returning peer, and an attempt is cheap. */
 const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 /**
@@ -73,22 +55,19 @@ const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 const FAILURES_TOLD_MIN = 8;
 
 export class PeerLink {
-  readonly channel: Channel;
   readonly #options: PeerLinkOptions;
   readonly #dependencies: PeerLinkDependencies;
   readonly #closing = new AbortController();
   readonly #done: Promise<void>;
-  readonly #queue = new OutgoingQueue();
-  /** Set while the peer accepts messages. */
-  #call: DuplexCall<MessageBatch, ExchangeAck> | undefined;
-  #connectedMs = 0;
+  readonly #control: PeerStream;
+  readonly #bulk: PeerStream;
+  /** Set while the peer accepts messages on both streams. */
+  #connectedMs: number | undefined;
+  #roundTripMs: number | undefined;
   /** Whether the peer can resume snapshots. Undefined before the first stream. */
   #resumesImages: boolean | undefined;
-  /** Total bytes sent by this link, for metrics. */
-  #sentBytes = 0;
   #failures = 0;
   #disconnects = 0;
-  #untakenBytes = 0;
   readonly #backoff = new Backoff(RETRY);
   /** Ends the pause before the next attempt. */
   #pause = new AbortController();
@@ -96,17 +75,28 @@ export class PeerLink {
   constructor(options: PeerLinkOptions, dependencies: PeerLinkDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
-    this.channel = options.channel;
+    this.#control = new PeerStream(options.connect());
+    this.#bulk = new PeerStream(options.connect());
     this.#done = this.#run();
   }
 
-  get isConnected(): boolean {
-    return this.#call !== undefined;
+  /** The channel for other large transfers. */
+  get bulkChannel(): Channel {
+    return this.#bulk.channel;
   }
 
-  /** Monotonic time at which the current stream was opened, or undefined if there is no stream. */
+  get isConnected(): boolean {
+    return this.#connectedMs !== undefined;
+  }
+
+  /** Monotonic time at which the link came up, or undefined if it is down. */
   get connectedSinceMs(): number | undefined {
-    return this.#call && this.#connectedMs;
+    return this.#connectedMs;
+  }
+
+  /** The shortest round trip since the link last came up. Undefined before the first measurement. */
+  get roundTripMs(): number | undefined {
+    return this.#roundTripMs;
   }
 
   /** Whether a snapshot can continue after a broken connection. Peers of older releases do not support it. */
@@ -123,7 +113,7 @@ export class PeerLink {
   }
 
   get sentBytes(): number {
-    return this.#sentBytes;
+    return this.#control.sentBytes + this.#bulk.sentBytes;
   }
 
   /** Number of dropped messages. */
@@ -131,13 +121,13 @@ export class PeerLink {
     return this.#failures;
   }
 
-  /** Number of streams that have ended. */
+  /** Number of times that the link went down. */
   get disconnects(): number {
     return this.#disconnects;
   }
 
   /**
-   * Retries the connection now instead of after the pause. Does nothing if a stream exists or an
+   * Retries the connection now instead of after the pause. Does nothing if the link is up or an
    * attempt is in progress.
    */
   reconnect(): void {
@@ -147,48 +137,25 @@ export class PeerLink {
 
   /** Queues a message. Call `flush` once after all messages of a turn. */
   send(message: Message): void {
-    if (this.#call && this.#queue.push(message)) return;
+    const stream = isBulk(message) ? this.#bulk : this.#control;
+    if (this.isConnected && stream.push(message)) return;
     this.#failures++;
     this.#dependencies.onUnreachable();
   }
 
   flush(): void {
-    const call = this.#call;
-    if (!call) return;
-    while (!this.#queue.isEmpty) {
-      const isFull = this.#untakenBytes >= UNTAKEN_BYTES_MAX;
-      if (this.#untakenBytes >= UNTAKEN_URGENT_BYTES_MAX) return;
-      const messages = isFull ? this.#queue.takeUrgent() : this.#queue.take(BATCH_BYTES_MAX);
-      if (messages.length === 0) return;
-      this.#sendBatch(call, messages);
-    }
+    this.#control.flush();
+    this.#bulk.flush();
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
     this.#pause.abort(new Error("closed"));
-    this.#call?.cancel();
     await this.#done;
-    await this.channel.close();
+    await Promise.all([this.#control.channel.close(), this.#bulk.channel.close()]);
   }
 
-  #sendBatch(call: DuplexCall<MessageBatch, ExchangeAck>, messages: readonly Message[]): void {
-    const batch = encodeMessages(messages);
-    this.#untakenBytes += batch.byteLength;
-    this.#sentBytes += batch.byteLength;
-    call.send(batch).then(
-      () => {
-        if (call !== this.#call) return;
-        this.#untakenBytes -= batch.byteLength;
-        this.flush();
-      },
-      () => call.cancel(), // The stream has ended. Its reader gets the reason.
-    );
-  }
-
-  /**
-   * Keeps a stream open. Never rejects. Broken streams are normal, and are replaced with new ones.
-   */
+  /** Keeps the streams open. Never rejects. Broken streams are normal, and are replaced. */
   async #run(): Promise<void> {
     const { clock, logger } = this.#dependencies;
     const { signal } = this.#closing;
@@ -196,11 +163,11 @@ export class PeerLink {
     let failures = 0;
     while (!signal.aborted) {
       try {
-        await this.#runStream();
+        await this.#runStreams();
         this.#backoff.reset();
         failures = 0;
       } catch (error) {
-        if (this.#call) {
+        if (this.isConnected) {
           this.#backoff.reset();
           failures = 0;
           logger.warn("lost the stream to a peer", { peer, error: errorText(error) });
@@ -208,10 +175,10 @@ export class PeerLink {
           logger.warn("cannot reach a peer", { peer, attempts: failures, error: errorText(error) });
         }
       }
-      if (this.#call) this.#disconnects++;
-      this.#call = undefined;
-      this.#queue.clear();
-      this.#untakenBytes = 0;
+      if (this.isConnected) this.#disconnects++;
+      this.#connectedMs = undefined;
+      this.#control.cancel();
+      this.#bulk.cancel();
       this.#dependencies.onUnreachable();
       if (signal.aborted) return;
       this.#pause = new AbortController();
@@ -220,50 +187,62 @@ export class PeerLink {
     }
   }
 
-  /** Resolves or rejects when the stream has ended. */
-  async #runStream(): Promise<void> {
-    const { clusterId, peer, self } = this.#options;
-    const call = this.channel.duplex(PeerService.methods.exchange, {
-      signal: this.#closing.signal,
-    });
+  /** Resolves or rejects when one of the streams has ended. */
+  async #runStreams(): Promise<void> {
+    const { clusterId, self } = this.#options;
+    const { nodeId: from, url } = self;
+    const hello = { clusterId, format: ENTRY_FORMAT, from, url, messages: [] };
     const over = new AbortController();
-    try {
-      const { nodeId: from, url } = self;
-      const hello = call.send({ clusterId, format: ENTRY_FORMAT, from, url, messages: [] });
-      hello.catch(() => {}); // The responses then end, too, with the reason.
-      for await (const { removed, resumesImages } of call.responses) {
+    const unanswered = new Set([this.#control, this.#bulk]);
+    const read = async (stream: PeerStream): Promise<void> => {
+      for await (const { removed, resumesImages } of stream.open(hello, this.#closing.signal)) {
+        if (over.signal.aborted) return;
         if (removed) return this.#dependencies.onRemoved();
         this.#resumesImages = resumesImages;
-        if (this.#call) continue;
-        this.#call = call;
-        this.#connectedMs = this.#dependencies.clock.monotonicMs();
-        this.#dependencies.logger.info("stream to a peer is up", { peer: peer.toString(16) });
-        this.#dependencies.onReachable();
-        void this.#measureRoundTrips(over.signal); // `#probe` never rejects.
+        if (unanswered.delete(stream) && unanswered.size === 0) this.#onConnected(over.signal);
       }
+    };
+    try {
+      await Promise.race([read(this.#control), read(this.#bulk)]);
     } finally {
       over.abort(new Error("the stream is over"));
-      call.cancel();
     }
   }
 
+  #onConnected(signal: AbortSignal): void {
+    const { clock, logger, onReachable } = this.#dependencies;
+    this.#connectedMs = clock.monotonicMs();
+    logger.info("stream to a peer is up", { peer: this.#options.peer.toString(16) });
+    onReachable();
+    void this.#measureRoundTrips(signal); // The loop never rejects.
+  }
+
   /**
-   * Measures the round-trip time while the stream exists. The loop ends with the stream, not at the
-   * next measurement. Otherwise a link that breaks often would have one loop for each former
-   * stream.
+   * Measures the round-trip time while the link is up. The loop ends with the streams, not at the
+   * next measurement. Otherwise a link that breaks often would have one loop for each break.
    */
   async #measureRoundTrips(signal: AbortSignal): Promise<void> {
     const { clock, onRoundTrip } = this.#dependencies;
+    const pauses = new Backoff(PROBES);
+    let shortestMs = Number.POSITIVE_INFINITY;
     while (!signal.aborted) {
       const startedMs = clock.monotonicMs();
       const request = HealthCheckRequest.create();
       const options = { signal, timeoutMs: PROBE_MS };
-      const check = this.channel.unary(HealthService.methods.check, request, options);
-      if (await waitForAnswer(check)) onRoundTrip((clock.monotonicMs() - startedMs) / 1_000);
-      // The stream has ended, and the loop ends with it.
-      await sleep(clock, PROBE_MS, signal);
+      const check = this.#control.channel.unary(HealthService.methods.check, request, options);
+      if (await waitForAnswer(check)) {
+        const tookMs = clock.monotonicMs() - startedMs;
+        this.#roundTripMs = shortestMs = Math.min(shortestMs, tookMs);
+        onRoundTrip(tookMs / 1_000);
+      }
+      await sleep(clock, pauses.nextMs(), signal);
     }
   }
+}
+
+/** Whether the message has entries. A commit notice counts, because it must follow its appends. */
+function isBulk({ kind }: Message): boolean {
+  return kind === "append" || kind === "commit" || kind === "propose";
 }
 
 /** Whether the peer answered at all. Older peers do not have this method, but their refusal is an answer, too. */

@@ -217,16 +217,19 @@ describe("RpcTransport, receiving", () => {
 });
 
 describe("RpcTransport, sending", () => {
-  /** A peer that accepts batches while its gate is open. */
+  /** A peer that stops reading a stream with entries while its gate is shut. */
   async function peer() {
     const batches: MessageBatch[] = [];
+    /** The client's address and port for each batch. */
+    const sources: string[] = [];
     const gate = { open: (): void => {}, opened: Promise.resolve() };
     const service = implement(PeerService, {
-      async *exchange(requests) {
+      async *exchange(requests, call) {
         yield ExchangeAck.create();
         for await (const batch of requests) {
           batches.push(batch);
-          await gate.opened;
+          sources.push(call.peer);
+          if (batch.messages.some(({ entries }) => entries.length > 0)) await gate.opened;
         }
       },
       async *installSnapshot() {
@@ -238,7 +241,7 @@ describe("RpcTransport, sending", () => {
         gate.open = resolve;
       });
     };
-    return { url: await serve([service]), batches, gate, shut };
+    return { url: await serve([service]), batches, sources, gate, shut };
   }
   const kinds = (batches: readonly MessageBatch[]): number[] =>
     batches.map(({ messages }) => messages.length);
@@ -247,9 +250,10 @@ describe("RpcTransport, sending", () => {
     const { url, batches } = await peer();
     const { transport } = startMember(url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
-    transport.send([append(0, 10), append(1, 10_000), heartbeat(1n, 2n)]);
-    await vi.waitFor(() => expect(kinds(batches)).toEqual([0, 3]));
-    expect(batches[0]).toMatchObject({ clusterId: CLUSTER, format: ENTRY_FORMAT });
+    transport.send([append(0, 10), append(1, 10_000)]);
+    await vi.waitFor(() => expect(kinds(batches)).toEqual([0, 0, 2]));
+    const hello = { clusterId: CLUSTER, format: ENTRY_FORMAT };
+    expect(batches.slice(0, 2)).toMatchObject([hello, hello]);
   });
 
   it("learns from a peer that this member was removed", async () => {
@@ -273,7 +277,7 @@ describe("RpcTransport, sending", () => {
     expect(transport.isReachable(2n)).toBe(false);
     await vi.waitFor(() => expect(transport.isReachable(3n)).toBe(true));
     // The removed member still gets the reason.
-    await vi.waitFor(() => expect(kinds(first.batches)).toEqual([0, 1]));
+    await vi.waitFor(() => expect(kinds(first.batches)).toEqual([0, 0, 1]));
   });
 
   it("is not blocked by a peer that stops reading, and drops messages above its limits", async () => {
@@ -287,22 +291,43 @@ describe("RpcTransport, sending", () => {
     // The transport has accepted little more than what fits into its queue and the stream.
     expect(sent).toBeGreaterThan(16);
     expect(sent).toBeLessThan(24);
-    expect(batches.length).toBeLessThan(3);
+    expect(batches.length).toBeLessThan(4);
   });
 
-  it("lets a heartbeat overtake megabytes of queued appends", async () => {
-    const { url, shut, gate, batches } = await peer();
+  it("sends heartbeats and acknowledgements on another connection than entries", async () => {
+    const { url, shut, gate, batches, sources } = await peer();
     shut();
     const { transport } = startMember(url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
-    for (let i = 0; i < 12; i++) transport.send([append(i, 1_000_000)]);
-    transport.send([heartbeat(1n, 2n, 77)]);
+    const envelope = { from: 1n, to: 2n, term: 1 };
+    for (let i = 0; i < 6; i++) transport.send([append(i, 1_000_000)]);
+    transport.send([{ ...envelope, kind: "propose", data: [new Uint8Array(10)] }]);
+    await vi.waitFor(() => expect(kinds(batches)).toEqual([0, 0, 1]), { timeout: 10_000 });
+    const position = { index: 1, rejected: false, hintIndex: 0, hintTerm: 0 };
+    transport.send([heartbeat(1n, 2n), { ...envelope, ...position, kind: "append-response" }]);
+    await vi.waitFor(() => expect(kinds(batches)).toEqual([0, 0, 1, 2]));
     gate.open();
-    await vi.waitFor(() => expect(batches.flatMap(({ messages }) => messages)).toHaveLength(13), {
+    await vi.waitFor(() => expect(batches.flatMap(({ messages }) => messages)).toHaveLength(9), {
       timeout: 10_000,
     });
-    const rounds = batches.flatMap(({ messages }) => messages.map(({ context }) => context));
-    expect(rounds.indexOf(77)).toBeLessThan(6);
+    const [bulk, control, ...later] = sources.slice(2);
+    expect(control).not.toBe(bulk);
+    expect(new Set(later)).toEqual(new Set([bulk]));
+  });
+
+  it("counts a peer as unreachable while it accepts only one of the two streams", async () => {
+    let streams = 0;
+    const service = implement(PeerService, {
+      async *exchange(batches) {
+        if (streams++ % 2 === 1) return;
+        yield ExchangeAck.create();
+        for await (const _batch of batches);
+      },
+      async *installSnapshot() {},
+    });
+    const { events } = startMember(await serve([service]));
+    await vi.waitFor(() => expect(events.length).toBeGreaterThan(1), { timeout: 10_000 });
+    expect(events).not.toContain("reachable");
   });
 
   it("ends the stream of a failed snapshot, so that the peer is not left waiting", async () => {

@@ -63,6 +63,9 @@ const MEETING_MS = 3_000;
  */
 const PEERS_MAX = 32;
 
+/** The handshakes of TCP, TLS, HTTP/2 and the stream, and the way of the first message. */
+const RECONNECT_ROUND_TRIPS = 4.5;
+
 interface AddressedLink {
   readonly url: string;
   readonly link: PeerLink;
@@ -94,7 +97,7 @@ export interface PeerTraffic {
 export interface RpcTransportDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Opens a channel to a peer's URL; the transport closes it. Default: a socket. */
+  /** Opens a channel to a peer's URL, on a new connection. The transport closes it. Default: a socket. */
   readonly connect?: (url: string) => Channel;
 }
 
@@ -168,7 +171,7 @@ export class RpcTransport implements Transport {
     const own = { transport, patience: PEER_PATIENCE, ...(tls ? { tls } : {}) };
     const { connect = (endpoint) => createChannel({ endpoint, ...own }) } = this.#dependencies;
     const link = new PeerLink(
-      { clusterId, self: { nodeId: id, url: ownUrl }, peer: nodeId, channel: connect(url) },
+      { clusterId, self: { nodeId: id, url: ownUrl }, peer: nodeId, connect: () => connect(url) },
       {
         ...this.#dependencies,
         onUnreachable: () => receiver.unreachable(nodeId),
@@ -211,6 +214,10 @@ export class RpcTransport implements Transport {
     return this.#links.get(peer)?.link.connectedSinceMs;
   }
 
+  reconnectMs(peer: NodeId): number {
+    return RECONNECT_ROUND_TRIPS * (this.#links.get(peer)?.link.roundTripMs ?? 0);
+  }
+
   hasOlderPeers(): boolean | undefined {
     const older = [...this.#links.values()].map(({ link }) => link.isOlder);
     if (older.includes(true)) return true;
@@ -226,7 +233,7 @@ export class RpcTransport implements Transport {
     const common = { clusterId, from, to, term, transfer, resumed: false };
     const header = { ...common, snapshot: snapshotToMessage(metadata) };
     const open = (until: AbortSignal): SnapshotCall =>
-      this.#linkTo(to).channel.duplex(PeerService.methods.installSnapshot, { signal: until });
+      this.#linkTo(to).bulkChannel.duplex(PeerService.methods.installSnapshot, { signal: until });
     if (!resumes) return await sendInSingleStream(open(signal), header, chunks);
     const { clock, logger } = this.#dependencies;
     const onBreak = (error: unknown): void => {

@@ -1,6 +1,6 @@
 /**
  * The transport between members. `send` never blocks and may drop messages, because raft repeats
- * the important ones. Snapshots use their own streams, so that they never delay a heartbeat.
+ * the important ones. Entries and snapshots never delay other messages, which may overtake them.
  */
 import type { Message } from "../core/message.js";
 import type { NodeId, SnapshotMetadata, Term } from "../core/types.js";
@@ -17,6 +17,8 @@ export interface Transport {
   isReachable(peer: NodeId): boolean;
   /** Monotonic time since which the peer has been reachable, or undefined if it is unreachable. */
   reachableSinceMs(peer: NodeId): number | undefined;
+  /** The time that a living peer needs to replace a broken connection. Default: 0. */
+  reconnectMs?(peer: NodeId): number;
   /**
    * Whether a peer runs an older release, which stops at entries of an unknown kind. Undefined
    * until all peers have been reached. Default: no older peers.

@@ -56,6 +56,7 @@ export class ClientSocket {
   #closeReason: string | undefined;
   #timer: Timer | undefined;
   #lastReadMs = 0;
+  /** Whether nothing has arrived since the keepalive PING. */
   #isPinged = false;
 
   /**
@@ -190,6 +191,8 @@ export class ClientSocket {
 
   #read(chunk: Uint8Array): void {
     this.#lastReadMs = this.#clock.monotonicMs();
+    // Any data counts as the answer: on a slow link, the PING waits behind megabytes.
+    this.#isPinged = false;
     this.#connection.receive(chunk);
     this.#handleEvents();
     // Run after this turn's promises, so that requests made by their callers go out in the same
@@ -226,7 +229,6 @@ export class ClientSocket {
       case "writable":
         return this.#calls.get(event.streamId)?.onWritable();
       case "pong":
-        this.#isPinged = false;
         return undefined;
       case "settings":
         return this.#onSettings();

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer as createTcpServer } from "node:net";
+import { type AddressInfo, createServer as createTcpServer, type Socket } from "node:net";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { StatusCode } from "../../status.js";
@@ -12,6 +12,9 @@ import {
   serve,
   respondOk,
 } from "./testing/channel-server.js";
+
+const EMPTY_SETTINGS = Buffer.from("000000040000000000", "hex");
+const SETTINGS_ACK = "000000040100000000";
 
 afterEach(closeAll);
 
@@ -72,6 +75,29 @@ describe("Http2Channel: broken servers", () => {
     expect(isSettled).toBe(false);
     await trying;
     expect(isSettled).toBe(true);
+  });
+
+  it("keeps a connection on which data arrives while the PING is still on its way", async () => {
+    const clock = new VirtualClock();
+    const sockets: Socket[] = [];
+    const endpoint = await listen((socket) => {
+      sockets.push(socket);
+      socket.write(EMPTY_SETTINGS);
+    });
+    const call = open(endpoint, {}, { clock }).unary(check, REQUEST);
+    const failure = call.catch((error: unknown) => error);
+    let received = "";
+    await vi.waitFor(() => expect(sockets).toHaveLength(1));
+    const [server] = sockets as [Socket];
+    server.on("data", (bytes: Buffer) => (received += bytes.toString("hex")));
+    const acks = (): number => received.split(SETTINGS_ACK).length - 1;
+    await vi.waitFor(() => expect(acks()).toBe(1));
+    clock.advance(10_000);
+    server.write(EMPTY_SETTINGS);
+    await vi.waitFor(() => expect(acks()).toBe(2));
+    clock.advance(5_000);
+    server.end();
+    expect(await failure).toMatchObject({ message: expect.stringContaining("server closed") });
   });
 
   it("pings a silent server during a call, and disconnects if it does not reply", async () => {
