@@ -28,10 +28,10 @@ interface OutgoingSnapshotOptions {
 }
 
 /**
- * Maximum unconfirmed bytes. This is a few chunks more than the peer receives between two
- * confirmations.
+ * Maximum unconfirmed bytes. At most this much moves in one round trip, so it matches the largest
+ * window of a stream. A slower link holds less, because its flow control stops the reads.
  */
-export const WINDOW_BYTES: number = 4 * 1024 * 1024;
+export const WINDOW_BYTES: number = 16 * 1024 * 1024;
 /** Milliseconds between attempts to continue. */
 const RETRY_MS = 250;
 /**

@@ -67,6 +67,11 @@ export abstract class ClientCall extends DeadlineHolder {
     return this.#isOver;
   }
 
+  /** Whether the response is collected as it arrives, instead of waiting for a reader. */
+  get isReadAtOnce(): boolean {
+    return this.method.kind === "unary" || this.method.kind === "client-stream";
+  }
+
   /** Submits the call. Must be called once, when the call is ready to start. */
   begin(): void {
     const { signal, timeoutMs } = this.#options;

@@ -16,6 +16,7 @@ import { ClientConnection } from "../connection/client-connection.js";
 import type { ClientEvent } from "../connection/connection-event.js";
 import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.js";
 import { StreamMap } from "../connection/stream-map.js";
+import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.js";
 import { ErrorCode } from "../frames/error-code.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import type { ClientCall } from "./client-call.js";
@@ -76,7 +77,10 @@ export class ClientSocket {
     this.#owner = owner;
     this.#clock = clock;
     this.#timeouts = patience;
-    this.#connection = new ClientConnection(CLIENT_LIMITS, { clock });
+    this.#connection = new ClientConnection(CLIENT_LIMITS, {
+      clock,
+      windowBudget: PROCESS_WINDOW_BUDGET,
+    });
     const { connectMs } = patience;
     this.#timer = clock.schedule(connectMs, () =>
       this.#destroy(`no answer within ${connectMs} ms`),
@@ -122,7 +126,12 @@ export class ClientSocket {
     ownFields: readonly HeaderField[] | undefined,
   ): number {
     this.#wasUsed = true;
-    const streamId = this.#connection.request(fields, { endStream: false, ownFields });
+    const { isReadAtOnce } = call;
+    const streamId = this.#connection.request(fields, {
+      endStream: false,
+      ownFields,
+      isReadAtOnce,
+    });
     if (this.#calls.size === 0) this.#socket.ref();
     this.#calls.set(streamId, call);
     if (this.#timer === undefined) this.#scheduleKeepalive();

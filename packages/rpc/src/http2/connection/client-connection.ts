@@ -12,11 +12,13 @@ export interface RequestOptions {
   readonly endStream: boolean;
   /** Fields of this request only. They follow the fields that many requests share. */
   readonly ownFields?: readonly HeaderField[] | undefined;
+  /** Whether the caller consumes the response's content as soon as it arrives. */
+  readonly isReadAtOnce?: boolean;
 }
 
 export class ClientConnection extends Connection<ClientState> {
-  constructor(limits: ConnectionLimits, { clock }: ConnectionDependencies) {
-    super(new ClientState({ limits, clock, holdsConnectionWindow: false }));
+  constructor(limits: ConnectionLimits, { clock, windowBudget }: ConnectionDependencies) {
+    super(new ClientState({ limits, clock, windowBudget, holdsConnectionWindow: false }));
     const { writer } = this.state;
     writer.writeRaw(encodeUtf8(CLIENT_PREFACE)); // A client begins with the preface (§3.4).
     writer.settings([
@@ -41,9 +43,11 @@ export class ClientConnection extends Connection<ClientState> {
    * The `fields` list must never change: once the server knows the fields, later requests only copy
    * the encoded bytes.
    */
-  request(fields: readonly HeaderField[], { endStream, ownFields }: RequestOptions): number {
+  request(fields: readonly HeaderField[], options: RequestOptions): number {
+    const { endStream, ownFields, isReadAtOnce } = options;
     const stream = this.state.open();
     this.state.sender.headers(stream, fields, { endStream, isShared: true, ownFields });
+    if (isReadAtOnce) this.state.openWindow(stream);
     return stream.id;
   }
 

@@ -21,6 +21,8 @@ export class ClientState extends ConnectionState<ClientEvent> {
   /** The server's SETTINGS_MAX_CONCURRENT_STREAMS. Unlimited until the server sets it (§6.5.2). */
   #peerStreamsMax: number = Number.POSITIVE_INFINITY;
   #isWaitedFor = false;
+  /** Whether a response has filled half of its window. Until then, requests need no WINDOW_UPDATE. */
+  #hasLargeResponses = false;
 
   /** Always 0: a server opens streams only by pushing, which this client forbids. */
   get lastPeerStreamId(): number {
@@ -49,6 +51,14 @@ export class ClientState extends ConnectionState<ClientEvent> {
     this.#nextStreamId += 2;
     if (this.#nextStreamId > STREAM_ID_MAX) this.drain(); // §5.1.1: stream numbers are not reused.
     return stream;
+  }
+
+  /** Gives a new stream the window that the link needs. It costs nothing, because no data waits. */
+  openWindow(stream: Stream): void {
+    const bytes = this.#missingBytesOf(stream);
+    if (!this.#hasLargeResponses || bytes === 0) return;
+    stream.receiveWindow.grow(bytes);
+    this.writer.windowUpdate(stream.id, bytes);
   }
 
   /** Stops opening streams. The connection closes when the last open stream ends. */
@@ -140,6 +150,20 @@ export class ClientState extends ConnectionState<ClientEvent> {
     this.#notifyCanOpen();
   }
 
+  /** The connection's window holds no data here, so its growth costs no memory. */
+  protected followLink(bytes: number): void {
+    this.enlargeConnectionWindow(2 * bytes - this.connectionWindow);
+  }
+
+  /** Only streams that are being read grow, so that idle watches take nothing from the budget. */
+  protected growStreamWindow(stream: Stream): number {
+    this.#hasLargeResponses = true;
+    const bytes = this.windowBudget?.take(this.#missingBytesOf(stream)) ?? 0;
+    stream.budgetBytes += bytes;
+    stream.receiveWindow.grow(bytes);
+    return bytes;
+  }
+
   protected endLocal(stream: Stream): void {
     stream.isLocalEnded = true;
   }
@@ -151,6 +175,10 @@ export class ClientState extends ConnectionState<ClientEvent> {
       ErrorCode.protocolError,
       `A server sets SETTINGS_ENABLE_PUSH to ${value}, expected 0`, // §6.5.2
     );
+  }
+
+  #missingBytesOf({ receiveWindow }: Stream): number {
+    return this.estimator.windowBytes - this.streamWindow - receiveWindow.addedBytes;
   }
 
   #removeOpen(stream: Stream, how: "ended" | "reset"): void {

@@ -6,8 +6,9 @@
  * C1. `streams` contains exactly the streams that are open or half-closed.
  * C2. Every byte of DATA is taken from the connection's window once, and returned once.
  * C3. A connection in the phase `closed` stays closed, and the event `closed` is the last one.
+ * C4. Bytes from the window budget return when their stream or the connection ends.
  */
-import { type Clock, encodeUtf8 } from "@sagong/base";
+import { type Clock, encodeUtf8, equalBytes } from "@sagong/base";
 import { ConnectionError, ErrorCode } from "../frames/error-code.js";
 import { DEFAULT_WINDOW, type Setting, SettingId } from "../frames/frame.js";
 import { FrameWriter } from "../frames/frame-writer.js";
@@ -20,6 +21,10 @@ import { ReceiveWindow } from "./receive-window.js";
 import { Sender } from "./sender.js";
 import { Stream } from "./stream.js";
 import { StreamMap } from "./stream-map.js";
+import type { WindowBudget } from "./window-budget.js";
+import { WindowEstimator } from "./window-estimator.js";
+
+const PROBE_PING: Uint8Array = encodeUtf8("link bdp");
 
 /**
  * `announced`: GOAWAY without a limit was sent (servers only). `draining`: open streams continue,
@@ -33,6 +38,7 @@ export type LimitedFrameKind = "resets" | "settings" | "idleFrames";
 export interface ConnectionStateOptions {
   readonly limits: ConnectionLimits;
   readonly clock: Pick<Clock, "monotonicMs">;
+  readonly windowBudget: WindowBudget | undefined;
   /**
    * Decides when received content is returned to the connection's window. If true, that happens
    * after the content is consumed, which limits the memory for all of a peer's streams. If false,
@@ -53,14 +59,21 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   phase: Phase = "open";
   /** Whether the peer has acknowledged our SETTINGS. */
   isSettingsAcked = false;
+  /** Our SETTINGS_INITIAL_WINDOW_SIZE. */
+  protected streamWindow: number;
+  protected readonly windowBudget: WindowBudget | undefined;
+  protected readonly estimator: WindowEstimator;
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #allowances: Readonly<Record<LimitedFrameKind, TokenBucket>>;
   readonly #pings: TokenBucket | undefined;
   #events: Event[] = [];
   #nowMs: number;
 
-  constructor({ limits, clock, holdsConnectionWindow }: ConnectionStateOptions) {
+  constructor({ limits, clock, windowBudget, holdsConnectionWindow }: ConnectionStateOptions) {
     this.limits = limits;
+    this.streamWindow = limits.streamWindow;
+    this.windowBudget = windowBudget;
+    this.estimator = new WindowEstimator(limits.streamWindow);
     this.holdsConnectionWindow = holdsConnectionWindow;
     this.window = new ReceiveWindow(limits.connectionWindow);
     this.#clock = clock;
@@ -98,6 +111,10 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   abstract settingsApplied(): void;
   /** Handles the answer to a PING. Returns true if the connection itself had sent the PING. */
   abstract receivePong(data: Uint8Array): boolean;
+  /** Called when the link needs a window of `bytes` for a stream. */
+  protected abstract followLink(bytes: number): void;
+  /** Called before a stream's WINDOW_UPDATE. Returns the bytes by which its window has grown. */
+  protected abstract growStreamWindow(stream: Stream): number;
   /** Called after our END_STREAM was written. */
   protected abstract endLocal(stream: Stream): void;
   /** Called after the peer's END_STREAM has arrived. */
@@ -140,15 +157,29 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     this.#pings?.refillForWork();
   }
 
+  /** Counts received content, and measures the link from time to time. */
+  countContent(bytes: number): void {
+    if (this.windowBudget && this.estimator.onArrived(bytes, this.#nowMs)) {
+      this.writer.ping(PROBE_PING, { isAck: false });
+    }
+  }
+
+  /** Handles the answer to a PING. Returns true if the PING has measured the link. */
+  receiveProbe(data: Uint8Array): boolean {
+    if (!equalBytes(data, PROBE_PING)) return false;
+    if (this.estimator.onAnswer(this.#nowMs)) this.followLink(this.estimator.windowBytes);
+    return true;
+  }
+
   /** Adds a stream. Throws `ConnectionError` if it violates the peer's SETTINGS. */
   addStream(streamId: number, { hasRemoteHead }: { readonly hasRemoteHead: boolean }): Stream {
-    const { streamWindow } = this.limits;
+    const { streamWindow } = this;
     const stream = new Stream(streamId, {
       sendWindow: this.sender.initialWindow,
       // Until the peer knows our SETTINGS, the default window applies.
       receiveWindow: new ReceiveWindow(
         this.isSettingsAcked ? streamWindow : Math.max(streamWindow, DEFAULT_WINDOW),
-        streamWindow,
+        this.limits.streamWindow,
       ),
       hasRemoteHead,
     });
@@ -196,6 +227,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     this.streams.delete(stream.id);
     this.closedStreams.recordClosed(stream.id, how);
     this.sender.forget(stream);
+    if (stream.budgetBytes > 0) this.windowBudget?.release(stream.budgetBytes);
     if (stream.unconsumedBytes > 0 && this.holdsConnectionWindow) {
       this.growWindow(stream.unconsumedBytes);
     }
@@ -210,10 +242,12 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
 
   /** Returns consumed content to the connection's window, and to the stream's if the peer can still send. */
   releaseWindow(bytes: number, stream: Stream): void {
+    this.estimator.onConsumed(bytes);
     if (this.holdsConnectionWindow) this.growWindow(bytes);
     if (stream.isRemoteEnded) return;
     const increment = stream.receiveWindow.consume(bytes);
-    if (increment > 0) this.writer.windowUpdate(stream.id, increment);
+    if (increment > 0)
+      this.writer.windowUpdate(stream.id, increment + this.growStreamWindow(stream));
   }
 
   /** Closes the connection with GOAWAY (§5.4.1). */
@@ -229,12 +263,24 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     this.#finish(ErrorCode.noError, "shut down");
   }
 
+  protected get connectionWindow(): number {
+    return this.limits.connectionWindow + this.window.addedBytes;
+  }
+
+  protected enlargeConnectionWindow(bytes: number): void {
+    if (bytes <= 0) return;
+    this.window.grow(bytes);
+    this.writer.windowUpdate(0, bytes);
+  }
+
   protected emit(event: Event): void {
     this.#events.push(event);
   }
 
   #finish(errorCode: ErrorCode, message: string): void {
     this.phase = "closed";
+    if (this.holdsConnectionWindow) this.windowBudget?.release(this.window.addedBytes);
+    for (const { budgetBytes } of this.streams.values()) this.windowBudget?.release(budgetBytes);
     this.streams.clear();
     this.emitShared({ kind: "closed", errorCode, message });
   }

@@ -87,6 +87,7 @@ export class InboundFrames {
     else state.countUsefulFrame();
     const stream = state.streams.get(streamId);
     if (stream === undefined) return this.#onDataWithoutStream(frame);
+    state.countContent(flowBytes);
     if (!state.holdsConnectionWindow) state.growWindow(flowBytes);
     stream.unconsumedBytes += flowBytes;
     if (stream.isRemoteEnded) return state.resetOnPeerError(stream, ErrorCode.streamClosed);
@@ -185,7 +186,8 @@ export class InboundFrames {
       return this.#state.writer.ping(data, { isAck: true });
     }
     this.#state.chargeFrame("idleFrames", "PING");
-    if (!this.#state.receivePong(data)) this.#state.emitShared({ kind: "pong", data });
+    if (this.#state.receiveProbe(data) || this.#state.receivePong(data)) return;
+    this.#state.emitShared({ kind: "pong", data });
   }
 
   /** Handles a WINDOW_UPDATE frame (RFC 9113 §6.9). */

@@ -28,7 +28,10 @@ export interface ConnectionLimits {
    */
   readonly fieldBlockBytesMax: number;
   readonly continuationFramesMax: number;
-  /** Flow-control windows for a stream and for the connection: the data that handlers may leave unread. */
+  /**
+   * The initial flow-control windows for a stream and for the connection: the data that handlers
+   * may leave unread. They grow on a long link (window-estimator.ts).
+   */
   readonly streamWindow: number;
   readonly connectionWindow: number;
   /**

@@ -8,19 +8,22 @@ import type { ConnectionLimits } from "./limits.js";
 import type { HeaderOptions } from "./sender.js";
 import { ServerState } from "./server-state.js";
 import type { StreamEnding } from "./stream.js";
+import type { WindowBudget } from "./window-budget.js";
 
 const SHARED_HEAD: HeaderOptions = { endStream: false, isShared: true };
 const PREFACE: Uint8Array = encodeUtf8(CLIENT_PREFACE);
 
 export interface ConnectionDependencies {
   readonly clock: Pick<Clock, "monotonicMs">;
+  /** Pays for receive windows that grow with the link. Default: they do not grow. */
+  readonly windowBudget?: WindowBudget;
 }
 
 export class ServerConnection extends Connection<ServerState> {
   #prefaceLength = 0;
 
-  constructor(limits: ConnectionLimits, { clock }: ConnectionDependencies) {
-    super(new ServerState({ limits, clock, holdsConnectionWindow: true }));
+  constructor(limits: ConnectionLimits, { clock, windowBudget }: ConnectionDependencies) {
+    super(new ServerState({ limits, clock, windowBudget, holdsConnectionWindow: true }));
     const { writer } = this.state;
     // §3.4: our preface does not have to wait for the client's.
     writer.settings([

@@ -1,7 +1,7 @@
 /** The server's state of a connection: the streams that the client opens, and an orderly shutdown (§6.8). */
 import { encodeUtf8, equalBytes } from "@sagong/base";
 import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.js";
-import { STREAM_ID_MAX } from "../frames/frame.js";
+import { SettingId, STREAM_ID_MAX } from "../frames/frame.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import type { HeaderList } from "../hpack/hpack-decoder.js";
 import type { ConnectionEvent, ServerEvent } from "./connection-event.js";
@@ -86,6 +86,28 @@ export class ServerState extends ConnectionState<ServerEvent> {
     this.phase = "announced";
     this.writer.goaway(STREAM_ID_MAX, ErrorCode.noError, NO_BYTES);
     this.writer.ping(SHUTDOWN_PING, { isAck: false });
+  }
+
+  /**
+   * Enlarges the windows of all streams, also of future ones: a large request must not wait a round
+   * trip for its window. The connection's window limits their unread data, so only its growth costs
+   * memory. A stream gets at most half of it, so that one slow handler does not stop the others.
+   */
+  protected followLink(bytes: number): void {
+    this.enlargeConnectionWindow(this.windowBudget?.take(2 * bytes - this.connectionWindow) ?? 0);
+    const value = Math.min(bytes, Math.floor(this.connectionWindow / 2));
+    if (value <= this.streamWindow) return;
+    for (const stream of this.streams.values())
+      stream.receiveWindow.grow(value - this.streamWindow);
+    this.streamWindow = value;
+    // Beside a stream that holds half of the window, the others could never fill a large step.
+    this.window.stepBytes = this.limits.streamWindow / 2;
+    this.writer.settings([{ id: SettingId.initialWindowSize, value }]);
+  }
+
+  /** Returns 0: `followLink` has enlarged all windows. */
+  protected growStreamWindow(): number {
+    return 0;
   }
 
   protected endLocal(stream: Stream): void {

@@ -37,6 +37,8 @@ export class Stream {
   /** Number of bytes that the peer allows us to send. May be negative (RFC 9113 §6.9.2). */
   sendWindow: number;
   readonly receiveWindow: ReceiveWindow;
+  /** Bytes of the stream's window that count against the `WindowBudget`. */
+  budgetBytes = 0;
   /** Bytes that were delivered and not yet consumed. */
   unconsumedBytes = 0;
   /** Bytes still expected according to content-length. Undefined without that field. */

@@ -17,6 +17,7 @@ import type { ServerEvent } from "../connection/connection-event.js";
 import type { ConnectionLimits } from "../connection/limits.js";
 import { ServerConnection } from "../connection/server-connection.js";
 import { StreamMap } from "../connection/stream-map.js";
+import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.js";
 import {
   type ConnectionTimeouts,
   TimeoutMonitor,
@@ -99,7 +100,10 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.compresses = options.compresses;
     this.budget = options.budget;
     this.#meanings = new RequestRouteCache(options.methods);
-    this.connection = new ServerConnection(options.limits, { clock });
+    this.connection = new ServerConnection(options.limits, {
+      clock,
+      windowBudget: PROCESS_WINDOW_BUDGET,
+    });
     this.#timeoutWatch = new TimeoutMonitor(this, { clock, times: options.times });
   }
 
@@ -291,6 +295,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.#waiting.clear();
     const error = new RpcError(StatusCode.cancelled, "the client closed the connection");
     for (const user of this.#users.values()) user.onCancel(error);
+    this.connection.close(ErrorCode.noError, ""); // Returns its windows to the budget.
   }
 }
 
