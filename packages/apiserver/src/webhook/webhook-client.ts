@@ -102,8 +102,8 @@ export class WebhookClient {
     url.searchParams.set("timeout", `${timeoutMs / 1_000}s`);
     // Kubernetes cleans the path. envtest relies on that: its URLs begin with two slashes.
     if (!service) url.pathname = url.pathname.replaceAll(/\/{2,}/g, "/");
-    // Go trusts every certificate of the bundle. envtest puts the webhook's own certificate there.
-    const trust = ca === undefined ? {} : { ca, allowPartialTrustChain: true };
+    // The agents trust every certificate of the bundle. envtest puts the webhook's own there.
+    const trust = ca === undefined ? {} : { ca };
     const agent = service ? this.#toServices : this.#toUrls;
     return { url, options: { agent, ...trust } };
   }

@@ -43,3 +43,4 @@ export {
   parseProxyUrl,
 } from "./outgoing/proxy-choice.js";
 export type { ParentChannel } from "./parent-channel.js";
+export { trustIntermediateCas, trustOptions } from "./trust-options.js";

@@ -1,6 +1,7 @@
 /** Connections to the HTTPS servers of node agents, with the rules for their certificates. */
 import { once } from "node:events";
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import { trustOptions } from "@sagong/base/real";
 import { nodeUserName } from "@sagong/api/access";
 import { CertificateAuthorities } from "../pki/certificate-authorities.js";
 import type { KeyPair } from "../pki/pki.js";
@@ -24,7 +25,7 @@ let last: (Certificates & { readonly context: SecureContext }) | undefined;
 
 function secureContextOf({ ca, cert, key }: Certificates): SecureContext {
   if (last?.ca !== ca || last.cert !== cert || last.key !== key)
-    last = { ca, cert, key, context: createSecureContext({ ca, cert, key }) };
+    last = { ca, cert, key, context: createSecureContext({ ...trustOptions(ca), cert, key }) };
   return last.context;
 }
 

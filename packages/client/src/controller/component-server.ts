@@ -14,6 +14,7 @@ import {
   type MetricsRegistry,
   PROMETHEUS_TEXT,
 } from "@sagong/base";
+import { trustIntermediateCas } from "@sagong/base/real";
 import { closeIfNotYetValid } from "@sagong/rpc";
 import type { KeyPair } from "../pki/pki.js";
 import type { DelegatedAccess } from "./delegated-access.js";
@@ -65,9 +66,16 @@ export async function startComponentServer(
       );
     },
   );
+  trustIntermediateCas(server);
   server.on("secureConnection", (socket) => closeIfNotYetValid(socket, clock));
   const listener = await listen(server, at);
-  return { ...listener, renewCertificate: (latest) => server.setSecureContext(latest) };
+  return {
+    ...listener,
+    renewCertificate: (latest) => {
+      server.setSecureContext(latest);
+      trustIntermediateCas(server);
+    },
+  };
 }
 
 /** A document for users with the right to read it. */

@@ -9,6 +9,7 @@ import {
   KEEP_ALIVE_OPTIONS,
   openProxyTunnel,
   outgoingSettings,
+  trustOptions,
 } from "@sagong/base/real";
 import { usesTls } from "./choose-context.js";
 import type { Kubeconfig } from "./kubeconfig.js";
@@ -38,7 +39,9 @@ export function tlsOptionsOf(config: Kubeconfig): ConnectionOptions {
   const { caData, certData: cert, keyData: key, skipTlsVerify, tlsServerName } = config;
   return {
     // If the kubeconfig names no CAs, the system's CAs are trusted.
-    ca: caData === undefined && !skipTlsVerify ? [...outgoingSettings().authorities] : caData,
+    ...trustOptions(
+      caData === undefined && !skipTlsVerify ? [...outgoingSettings().authorities] : caData,
+    ),
     cert,
     key,
     rejectUnauthorized: !skipTlsVerify,

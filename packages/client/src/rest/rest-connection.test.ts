@@ -213,3 +213,17 @@ describe("with a proxy", () => {
     socket.destroy();
   });
 });
+
+it("trusts a kubeconfig's intermediate CA without its root", async () => {
+  const { ca, issue } = testAuthority().intermediate("intermediate");
+  const pair = issue({ addresses: ["127.0.0.1"] });
+  const server = createHttpsServer(pair, (_request, response) => response.end("{}"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo; // A TCP server's address has this type.
+  const secure = new RestConnection({ ...config, server: `https://127.0.0.1:${port}`, caData: ca });
+  onTestFinished(() => {
+    secure.close();
+    server.close();
+  });
+  expect(await secure.json({ method: "GET", path: "/" })).toEqual({});
+});

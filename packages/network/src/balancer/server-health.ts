@@ -2,6 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { type Clock, hasCode } from "@sagong/base";
+import { trustOptions } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 
 /** The kernel accepts a connection at once, even if the server is busy. */
@@ -31,7 +32,12 @@ export async function checkServerHealth(
   { clock, signal, ...tls }: HealthCheckOptions,
 ): Promise<ServerHealth> {
   const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
-  const asked = request(`${url}/readyz`, { ...tls, agent: false, signal: limit.signal });
+  const asked = request(`${url}/readyz`, {
+    ...tls,
+    ...trustOptions(tls.ca),
+    agent: false,
+    signal: limit.signal,
+  });
   const connecting = clock.schedule(CONNECT_MS, () => asked.destroy(new Error("unreachable")));
   asked.once("socket", (socket) => socket.once("connect", () => connecting.cancel()));
   asked.end();

@@ -76,10 +76,10 @@ function credentialsOf({ isTls, host }: Endpoint, { tls }: ChannelOptions): Chan
     rejectUnauthorized: tls?.skipsVerification !== true,
   };
   const ca = material?.ca ?? tls?.ca;
-  if (!tls?.protocol) {
-    return credentials.createSsl(buffer(ca), buffer(key), buffer(cert), verification);
+  if (!tls?.protocol && ca === undefined) {
+    return credentials.createSsl(null, buffer(key), buffer(cert), verification);
   }
-  const context = secureContextOf({ ca, cert, key, protocol: tls.protocol });
+  const context = secureContextOf({ ca, cert, key, protocol: tls?.protocol });
   return credentials.createFromSecureContext(context, verification);
 }
 

@@ -67,6 +67,24 @@ function connect(port: number, client: ConnectionOptions): TLSSocket {
 }
 
 describe("createHandshake()", () => {
+  it("trusts an intermediate CA alone, but neither its siblings nor an expired one", async () => {
+    const [ours, other] = [AUTHORITY.intermediate("ours"), AUTHORITY.intermediate("other")];
+    const expired = AUTHORITY.intermediate("expired", Date.UTC(2021, 0, 1));
+    let material: TlsMaterial = { ...SERVER, ca: ours.ca };
+    const { greet } = await serve({ clientCa: ours.ca, current: () => material });
+    const greetAll = async (): Promise<string[]> => {
+      const heard: string[] = [];
+      for (const { issue, ca } of [ours, other, expired, AUTHORITY]) {
+        const { cert, key } = issue({ commonName: "bob" });
+        heard.push(await greet({ cert: cert + ca, key }));
+      }
+      return heard;
+    };
+    expect(await greetAll()).toEqual(["in", "", "", ""]);
+    material = { ...SERVER, ca: other.ca + expired.ca };
+    expect(await greetAll()).toEqual(["", "in", "", ""]);
+  });
+
   it("GHSA-6vch-q96h-7gc3: closes a connection that never starts a handshake", async () => {
     const { port, refused } = await serve({}, { timeoutMs: 20 });
     const silent = connectTcp(port, "127.0.0.1");

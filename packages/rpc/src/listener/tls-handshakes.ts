@@ -13,6 +13,7 @@ import {
   TLSSocket,
 } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
+import { trustIntermediateCas, trustOptions } from "@sagong/base/real";
 import type { VerifiedPeer, Refusal, ServerTls } from "../server.js";
 import { hasServerName } from "./client-hello.js";
 import { closeIfNotYetValid } from "./close-if-not-yet-valid.js";
@@ -50,6 +51,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
       },
       (socket) => admitClient(socket, { ...options, timeoutMs }),
     );
+    if (shown.clientCa !== undefined) trustIntermediateCas(server);
     return server.on("tlsClientError", (error, socket) => {
       reportFailure(tls, error, socket);
       socket.destroy(); // Node does not close a connection whose handshake timed out.
@@ -75,6 +77,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
       // This also invalidates all sessions. Otherwise clients could resume a session, and be
       // accepted by the old rules.
       server.setSecureContext(tlsOptions(now()));
+      if (now().clientCa !== undefined) trustIntermediateCas(server);
     }
     if (!named) return void server.emit("connection", socket);
     readUntil(socket, {
@@ -162,5 +165,5 @@ function tlsOptions(tls: CurrentTls): TlsOptions {
 }
 
 function contextOptions({ key, cert, clientCa, protocol }: CurrentTls): TlsOptions {
-  return { key, cert, ...protocol, ...(clientCa === undefined ? {} : { ca: clientCa }) };
+  return { key, cert, ...protocol, ...(clientCa === undefined ? {} : trustOptions(clientCa)) };
 }

@@ -7,7 +7,9 @@ import type { TestCertificate } from "./test-certificates.js";
 export interface TestAuthority {
   /** The authority's own certificate, in PEM format. */
   readonly ca: string;
-  issue(names: TestNames): TestCertificate;
+  readonly issue: (names: TestNames) => TestCertificate;
+  /** Creates an authority whose certificate this one has signed. */
+  intermediate(commonName: string, notAfterMs?: number): TestAuthority;
   /** Creates a list that revokes these certificates, in PEM format. */
   revoke(...certificates: readonly TestCertificate[]): string;
 }
@@ -26,12 +28,24 @@ const NOT_AFTER_MS = Date.UTC(2119, 0, 1);
 const NO_NAMES = { names: [], addresses: [] };
 
 export function testAuthority(commonName = "test-ca"): TestAuthority {
+  return createAuthority(commonName, { notAfterMs: NOT_AFTER_MS });
+}
+
+function createAuthority(
+  commonName: string,
+  { parent, notAfterMs }: { readonly parent?: Issuer; readonly notAfterMs: number },
+): TestAuthority {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const subject = { commonName, organization: "" };
   const issuer: Issuer = { name: encodeName(subject), keyId: keyIdentifier(publicKey), privateKey };
   const dates = { notBeforeMs: NOT_BEFORE_MS, notAfterMs: NOT_AFTER_MS };
   return {
-    ca: writeCertificate({ subject, publicKey, isAuthority: true, ...NO_NAMES, ...dates }, issuer),
+    ca: writeCertificate(
+      { subject, publicKey, isAuthority: true, ...NO_NAMES, ...dates, notAfterMs },
+      parent ?? issuer,
+    ),
+    intermediate: (name, endMs = NOT_AFTER_MS) =>
+      createAuthority(name, { parent: issuer, notAfterMs: endMs }),
     issue({ commonName: name = "", ...given }) {
       const pair = generateKeyPairSync("ec", { namedCurve: "P-256" });
       const content = {

@@ -13,6 +13,7 @@ import { implement } from "../handler.js";
 import type { RpcServer } from "../server.js";
 import { RpcError, StatusCode } from "../status.js";
 import { channelSuite } from "./channel-suite.js";
+import { testAuthority } from "./test-authority.js";
 import { testCertificate } from "./test-certificates.js";
 import { type Transport, TRANSPORTS } from "../transport.js";
 
@@ -84,6 +85,17 @@ export function transportSuite(client: Transport): void {
 
     it("refuses a server whose certificate it does not trust", () =>
       expectCertificateRefused(client, "localhost", testCertificate("elsewhere").cert));
+
+    it("trusts an intermediate CA alone", async () => {
+      const { ca, issue } = testAuthority().intermediate("intermediate");
+      const pair = issue({ addresses: ["127.0.0.1"] });
+      const server = createServer({ services: [healthService], tls: { ...pair, clientCa: ca } });
+      const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
+      const endpoint = `https://127.0.0.1:${port}`;
+      const channel = createChannel({ endpoint, transport: client, tls: { ...pair, ca } });
+      expect(await channel.unary(check, REQUEST)).toEqual({ status: 1 });
+      await fixtureOf(channel, server).close();
+    });
 
     it("ends a call whose response exceeds maxResponseBytes as resourceExhausted", async () => {
       const server = createServer({ services: [healthService] });

@@ -43,7 +43,7 @@ export async function openProxyTunnel(
 function connectToProxy(proxy: URL, { settings, ca }: TunnelOptions): Socket {
   const options = { ...CONNECT_OPTIONS, ...addressOf(proxy) };
   if (proxy.protocol !== "https:") return connect(options);
-  const trust = ca ? { ca: [...settings.authorities, ca] } : settings.withTrustedCas({});
+  const trust = settings.withTrustedCas(ca ? { ca: [...settings.authorities, ca] } : {});
   return connectTls({ ...options, ...trust, servername: isIP(options.host) ? "" : options.host });
 }
 

@@ -3,6 +3,7 @@
  * proxies. They are read when the first request needs them.
  */
 import { type ConnectionOptions, createSecureContext, type SecureContext } from "node:tls";
+import { trustOptions } from "../trust-options.js";
 import {
   type Environment,
   createProxySelector,
@@ -42,11 +43,13 @@ export class OutgoingSettings {
   /** Adds the trusted authorities to the options, unless the options already name their own. */
   withTrustedCas<Options extends Trust>(options: Options): Options & Trust {
     const { ca, secureContext, cert, pfx, rejectUnauthorized } = options;
-    if (ca !== undefined || secureContext || rejectUnauthorized === false) return options;
+    if (secureContext || rejectUnauthorized === false) return options;
+    if (ca !== undefined) return { ...options, ...trustOptions(ca) };
     // Creating a context is slow, so connections share one context. A context with a client
     // certificate cannot be shared.
-    if (cert !== undefined || pfx !== undefined) return { ...options, ca: [...this.authorities] };
-    this.#context ??= createSecureContext({ ca: [...this.authorities] });
+    if (cert !== undefined || pfx !== undefined)
+      return { ...options, ...trustOptions([...this.authorities]) };
+    this.#context ??= createSecureContext(trustOptions([...this.authorities]));
     return { ...options, secureContext: this.#context };
   }
 

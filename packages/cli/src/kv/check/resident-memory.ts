@@ -2,6 +2,7 @@
 import { request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { errorText } from "@sagong/base";
+import { trustOptions } from "@sagong/base/real";
 import type { EtcdClientOptions } from "@sagong/kv/client";
 import { KV_EXIT, KvError } from "../kv-error.js";
 
@@ -15,7 +16,7 @@ export async function residentMemory({
 }: Pick<EtcdClientOptions, "endpoints" | "tls">): Promise<number> {
   const url = `${endpoints[0] ?? ""}/metrics`;
   const { ca, cert, key, skipsVerification = false } = tls;
-  const options = { ca, cert, key, rejectUnauthorized: !skipsVerification };
+  const options = { ...trustOptions(ca), cert, key, rejectUnauthorized: !skipsVerification };
   try {
     const bytes = Number(METRIC.exec(await fetchText(url, options))?.[1]);
     if (bytes > 0) return bytes;

@@ -12,6 +12,7 @@ import { writeJson } from "@sagong/api/codec";
 import { POD_CHECK_PATH } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
+import { trustIntermediateCas } from "@sagong/base/real";
 import {
   BACKUPS_PATH,
   type KubeletConfiguration,
@@ -128,6 +129,7 @@ export class AgentServer {
       rejectUnauthorized: false,
       maxHeaderSize: UPGRADE_HEAD_BYTES_MAX,
     });
+    trustIntermediateCas(server);
     const self = new AgentServer(server, options.flags, dependencies);
     server.on("secureConnection", (socket) => closeIfNotYetValid(socket, dependencies.clock));
     server.on("request", (request: IncomingMessage, response: ServerResponse) => {
@@ -159,6 +161,7 @@ export class AgentServer {
   /** Sets the certificate for new connections. */
   renewCertificate(tls: AgentServerOptions["tls"]): void {
     this.#server.setSecureContext(tls);
+    trustIntermediateCas(this.#server);
   }
 
   async close(): Promise<void> {

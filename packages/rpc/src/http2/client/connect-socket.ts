@@ -8,7 +8,7 @@ import {
   type PeerCertificate,
   type SecureContext,
 } from "node:tls";
-import { outgoingSettings } from "@sagong/base/real";
+import { outgoingSettings, trustOptions } from "@sagong/base/real";
 import type { ChannelOptions, Endpoint } from "../../channel-options.js";
 
 export interface SocketEvents {
@@ -25,7 +25,7 @@ export interface SocketSecurity {
 /** Throws OpenSSL's error if a certificate or key cannot be read. */
 export function secureContextOf(tls: ChannelOptions["tls"]): SecureContext {
   return createSecureContext({
-    ...(tls?.skipsVerification ? {} : { ca: tls?.ca ?? [...outgoingSettings().authorities] }),
+    ...(tls?.skipsVerification ? {} : trustOptions(tls?.ca ?? [...outgoingSettings().authorities])),
     ...(tls?.cert === undefined ? {} : { cert: tls.cert }),
     ...(tls?.key === undefined ? {} : { key: tls.key }),
     ...tls?.protocol,
