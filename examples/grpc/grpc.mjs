@@ -4,6 +4,8 @@
  *
  *   node examples/grpc/grpc.mjs [--store HOST:PORT] [--objects HOST:PORT] [--pki FOLDER]
  *
+ * For a cluster with `--port-offset`, add the offset to the ports 2379 and 6444.
+ *
  * In a project that has Sagong installed, copy this file and install its two libraries:
  *
  *   npm install @grpc/grpc-js @grpc/proto-loader
@@ -21,8 +23,15 @@ const { values: flags } = parseArgs({
     store: { type: "string", default: "127.0.0.1:2379" },
     objects: { type: "string", default: "localhost:6444" },
     pki: { type: "string", default: ".sagong/pki" },
+    help: { type: "boolean" },
   },
 });
+if (flags.help) {
+  console.log(
+    `grpc.mjs [--store ${flags.store}] [--objects ${flags.objects}] [--pki ${flags.pki}]`,
+  );
+  process.exit(0);
+}
 
 const objectProto = createRequire(import.meta.url).resolve("sagong/proto/sagong/object.proto");
 const definitions = loadSync(["etcdserverpb/rpc.proto", "sagong/object.proto"], {

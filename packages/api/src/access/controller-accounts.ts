@@ -1,8 +1,7 @@
 /**
  * The controllers' service accounts in kube-system. The names match those that
- * kube-controller-manager uses with --use-service-account-credentials. `acme-controller`,
- * `config-restart-controller`, `pod-identity-signer` and `start-order-controller` exist only in
- * Sagong. Pure.
+ * kube-controller-manager uses with --use-service-account-credentials. Some, such as
+ * `acme-controller`, exist only in Sagong. Pure.
  */
 export const CONTROLLER_ACCOUNTS = [
   "acme-controller",
