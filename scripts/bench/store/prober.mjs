@@ -29,7 +29,7 @@ const MS = 1_000;
  */
 export async function measureStallsDuring(cluster, endpoints, work) {
   const connections = await Promise.all(endpoints.map((endpoint) => openConnection(endpoint)));
-  const reads = connections.map((connection) => new ReadProbe(connection));
+  const reads = connections.map((connection) => readProbe(connection));
   // Each scrape starts a new measurement.
   await Promise.all(endpoints.map((endpoint) => loopLag(endpoint)));
   const timer = setInterval(() => {
@@ -61,7 +61,7 @@ export async function measureStallsDuring(cluster, endpoints, work) {
 /** Reads one key at the steady rate, and returns the times of the answers. @param {ProbeJob} job */
 export async function runProbe({ endpoint, key, seconds }) {
   const connection = await openConnection(endpoint);
-  const reads = new ReadProbe(connection, key);
+  const reads = readProbe(connection, key);
   const timer = setInterval(() => reads.send(), EVERY_MS);
   try {
     await sleep(seconds * MS);
@@ -72,11 +72,20 @@ export async function runProbe({ endpoint, key, seconds }) {
   }
 }
 
-class ReadProbe {
+/** @param {Connection} connection */
+function readProbe(connection, key = "bench/probe") {
+  const request = RangeRequest.create({ key: Buffer.from(key), serializable: true });
+  const framed = withPrefix(RangeRequest.encode(request));
+  return new CallProbe(connection, "/etcdserverpb.KV/Range", framed);
+}
+
+/** Repeats one call, and records its times. */
+export class CallProbe {
   #connection;
+  #path;
   #times = new Histogram();
   /**
-   * Send times of the unanswered reads.
+   * Send times of the unanswered calls.
    * @type {Set<number>}
    */
   #underWay = new Set();
@@ -84,10 +93,10 @@ class ReadProbe {
   /** @type {string | undefined} */
   #refusal;
 
-  /** @param {Connection} connection */
-  constructor(connection, key = "bench/probe") {
-    const request = RangeRequest.create({ key: Buffer.from(key), serializable: true });
-    this.#framed = withPrefix(RangeRequest.encode(request));
+  /** @param {Connection} connection @param {string} path @param {Buffer} framed */
+  constructor(connection, path, framed) {
+    this.#path = path;
+    this.#framed = framed;
     this.#connection = connection;
   }
 
@@ -95,7 +104,7 @@ class ReadProbe {
     if (this.#underWay.size >= UNDER_WAY_MAX) return;
     const sentAt = performance.now();
     this.#underWay.add(sentAt);
-    this.#connection.call("/etcdserverpb.KV/Range", this.#framed, {
+    this.#connection.call(this.#path, this.#framed, {
       onMessage: () => {},
       onEnd: (status, text) => {
         this.#underWay.delete(sentAt);
@@ -105,9 +114,9 @@ class ReadProbe {
     });
   }
 
-  /** Counts unanswered reads with the time that they have waited so far. */
+  /** Counts unanswered calls with the time that they have waited so far. */
   finish() {
-    if (this.#refusal !== undefined) throw new Error(`a read was refused: ${this.#refusal}`);
+    if (this.#refusal !== undefined) throw new Error(`a call was refused: ${this.#refusal}`);
     for (const sentAt of this.#underWay) this.#times.record(performance.now() - sentAt);
     return this.#times;
   }

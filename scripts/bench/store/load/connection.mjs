@@ -40,8 +40,11 @@ const READ_BYTES = 262_144;
 const CANCEL = 8;
 const CONNECT_LIMIT_MS = 5_000;
 
-/** @param {string} endpoint for example `http://127.0.0.1:2379` */
-export async function openConnection(endpoint) {
+/**
+ * @param {string} endpoint for example `http://127.0.0.1:2379`
+ * @param {string} [localAddress]
+ */
+export async function openConnection(endpoint, localAddress) {
   const { hostname, port } = new URL(endpoint);
   /** @type {Connection | undefined} */
   let connection;
@@ -53,7 +56,7 @@ export async function openConnection(endpoint) {
       return true;
     },
   };
-  const socket = connect({ host: hostname, port: Number(port), noDelay: true, onread });
+  const socket = connect({ host: hostname, port: Number(port), localAddress, noDelay: true, onread });
   const timer = setTimeout(
     () => socket.destroy(new Error(`no connection to ${endpoint} in ${CONNECT_LIMIT_MS} ms`)),
     CONNECT_LIMIT_MS,

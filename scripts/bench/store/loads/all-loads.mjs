@@ -5,6 +5,7 @@ import { CONDITION_LOADS } from "./condition-loads.mjs";
 import { GENERATOR_CHECKS } from "./generator-checks.mjs";
 import { FAILOVER_LOADS } from "./failover-loads.mjs";
 import { FILLED_LOADS } from "./filled-loads.mjs";
+import { FLOOD_LOADS } from "./flood-loads.mjs";
 import { H2LOAD_LOADS } from "./h2load-loads.mjs";
 import { LARGE_LOADS } from "./large-loads.mjs";
 import { STALL_LOADS } from "./stall-loads.mjs";
@@ -22,6 +23,7 @@ export const ALL_LOADS = [
   ...CONDITION_LOADS,
   ...FILLED_LOADS,
   ...STALL_LOADS,
+  ...FLOOD_LOADS,
   ...GENERATOR_CHECKS,
 ];
 
