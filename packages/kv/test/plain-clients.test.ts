@@ -132,13 +132,14 @@ describe("HTTP on the client port", () => {
     { origin: "https://example.com", connection: "upgrade", upgrade: "websocket" },
   ];
 
-  it("rejects requests from websites and requests for profiles if keys are guarded", async () => {
+  it("rejects requests from websites and requests for profiles or the load if keys are guarded", async () => {
     const { url, plain } = await setup({ enablePprof: true });
     for (const path of ["/v3/kv/put", "/metrics", "/version", "/debug/vars", "/health"]) {
       for (const headers of FOREIGN) expect(await statusOf(url + path, headers)).toBe(403);
     }
     expect((await plain.range(ALL)).kvs).toEqual([]);
     expect(await statusOf(`${url}/debug/pprof/heap`, {})).toBe(403);
+    expect(await statusOf(`${url}/debug/load`, {})).toBe(403);
     expect(await statusOf(`${url}/v3/kv/put`, {})).toBe(200);
     expect(await statusOf(`${url}/v3/kv/put`, { origin: "http://localhost:3000" })).toBe(200);
   });

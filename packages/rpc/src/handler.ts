@@ -24,6 +24,20 @@ export interface ServerCall {
    * to its connection.
    */
   admit?(): void;
+  /** Whether the call has ended. It is cheaper than `signal`. */
+  readonly isOver?: boolean;
+  /** The same object for all calls of a connection. Only our own HTTP/2 provides it. */
+  readonly connection?: CallConnection;
+  /**
+   * Calls `then` once, when the transport holds nothing of the response any more: it was sent, or the
+   * client has left. A call supports one such callback. Only our own HTTP/2 provides it.
+   */
+  whenClosed?(then: () => void): void;
+}
+
+export interface CallConnection {
+  /** Stops reading the connection until the returned function is called. Call that function once. */
+  pause(): () => void;
 }
 
 export interface PeerIdentity {

@@ -26,8 +26,8 @@ export interface OutboxPort {
 
 /** Sees the result of the call before the client does. */
 export interface OutboxObserver {
-  /** Called with the number of messages that the handler has sent. */
-  sent?(count: number): void;
+  /** Called with the number of messages that the handler has sent, and the size of the encoded ones. */
+  sent?(count: number, encodedBytes: number): void;
   ended(): void;
   /** Returns the error that the client gets. */
   failed(error: unknown): unknown;
@@ -88,7 +88,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   /** Sends all messages at once. The list itself is not kept, but the messages must not change any more. */
   send(messages: readonly (T | EncodedMessage)[]): void {
     if (this.#isClosed || this.#ending !== undefined || messages.length === 0) return;
-    this.#observer?.sent?.(messages.length);
+    this.#observer?.sent?.(messages.length, messages.reduce(addEncodedBytes, 0));
     if (this.#port && !this.#isBlocked && messages.length <= DIRECT_MESSAGES_MAX) {
       if (!this.#port.send(messages)) this.#isBlocked = true;
       return;
@@ -289,5 +289,9 @@ function withResolvers<T>(): PromiseWithResolvers<T> {
 }
 
 function bytesOf(message: unknown): number {
-  return MESSAGE_OVERHEAD_BYTES + (message instanceof EncodedMessage ? message.byteLength : 0);
+  return addEncodedBytes(MESSAGE_OVERHEAD_BYTES, message);
+}
+
+function addEncodedBytes(bytes: number, message: unknown): number {
+  return bytes + (message instanceof EncodedMessage ? message.byteLength : 0);
 }

@@ -25,6 +25,13 @@ export class Authenticator {
     return token === undefined ? undefined : this.#tokens.settle(token);
   }
 
+  /** Returns the name in the caller's token or certificate, if it has one. The name grants no rights. */
+  userOf(caller: Caller): string | undefined {
+    const token = this.#auth.isEnabled ? tokenOf(caller) : undefined;
+    if (token !== undefined) return this.#tokens.requesterOf(token)?.user;
+    return caller.peerIdentity?.commonName || undefined;
+  }
+
   /** Like `requesterOf`, but returns undefined while authentication is disabled. */
   requesterIfEnabled(caller: Caller | undefined): Requester | undefined {
     return this.#auth.isEnabled ? this.requesterOf(caller) : undefined;
@@ -65,4 +72,4 @@ export type Caller = Pick<
   ServerCall,
   "encodedRequest" | "isInProcess" | "peerIdentity" | "metadata"
 > &
-  Partial<Pick<ServerCall, "signal">>;
+  Partial<Pick<ServerCall, "signal" | "isOver" | "peer" | "connection" | "whenClosed">>;

@@ -48,6 +48,7 @@ async function start(world: Partial<MemberState> = {}, options: WebAccessOptions
       if (hangs && !serializable) await new Promise(() => {});
       if (readError && !serializable) throw readError;
     },
+    load: () => Promise.resolve({ seconds: 0, clients: [], prefixes: [] }),
     version: () => ({ etcdserver: "3.6.0", etcdcluster: "3.6.0", storage: "3.6.0" }),
   };
   const metrics = new MetricsRegistry();

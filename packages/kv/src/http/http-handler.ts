@@ -12,6 +12,8 @@ import {
   PROMETHEUS_TEXT,
 } from "@sagong/base";
 import type { HttpHandler, HttpRequest, HttpResponse, JsonGateway } from "@sagong/rpc";
+import type { Caller } from "../authentication/authenticator.js";
+import { StoreError } from "../errors/store-error.js";
 import {
   checkHealth,
   type HealthSource,
@@ -20,10 +22,13 @@ import {
   runProbe,
 } from "./health-checks.js";
 import { type AcceptSocket, answerOverSocket, isWebSocketUpgrade } from "./gateway-socket.js";
+import type { LoadReport } from "./load-report.js";
 import type { Profiles } from "./profiles.js";
 import type { WebAccess } from "./cors-and-host-whitelist.js";
 
 export interface HttpSource extends HealthSource {
+  /** Rejects with `StoreError` if the caller may not see it. */
+  load(caller: Caller): Promise<LoadReport>;
   version(): {
     readonly etcdserver: string;
     readonly etcdcluster: string;
@@ -80,6 +85,7 @@ interface HttpReply {
 export const HTTP_ROUTES: readonly string[] = [
   "/v3",
   "/v3beta",
+  "/debug/load",
   "/debug/pprof",
   "/debug/vars",
   "/version",
@@ -157,6 +163,10 @@ class Routes {
         }
         return rejectUnlessGet(request) ?? (await profile(client.profiles, url));
       }
+      // Without the gateway, no names of keys are served over HTTP.
+      if (client.gateway && url.pathname === "/debug/load") {
+        return rejectUnlessGet(request) ?? this.#load(request);
+      }
       if (url.pathname === "/version") {
         return rejectUnlessGet(request) ?? jsonReply(this.#options.source.version());
       }
@@ -173,6 +183,16 @@ class Routes {
       }
     }
     return textReply(404, "404 page not found\n");
+  }
+
+  async #load({ headers: { authorization }, peerIdentity }: HttpRequest): Promise<HttpReply> {
+    const metadata = authorization === undefined ? {} : { authorization };
+    try {
+      return jsonReply(await this.#options.source.load({ metadata, peerIdentity }));
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return textReply(error.status === "unavailable" ? 503 : 403, `${error.message}\n`);
+    }
   }
 
   async #health(url: URL): Promise<HttpReply> {

@@ -1,4 +1,4 @@
-/** Proposes a client's request: finds its user, checks the quota, and hands it to Raft. */
+/** Proposes a client's request: waits for its turn, finds its user, checks the quota, and hands it to Raft. */
 import {
   REQUEST_TYPES,
   type RequestKind,
@@ -9,10 +9,14 @@ import type { Authenticator, Caller } from "../authentication/authenticator.js";
 import type { DiskBudget } from "../backend/disk-budget.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
 import { StoreError } from "../errors/store-error.js";
+import { Lane } from "../fairness/client.js";
+import type { Fairness } from "../fairness/open-fairness.js";
+import { costOfWrite, keyOfWrite, SMALL_WRITE_COST } from "../fairness/write-cost.js";
 import type { Quota } from "../upkeep/space-quota.js";
 
 interface ClientProposerParts {
   readonly log: RequestProposer;
+  readonly fairness: Fairness;
   readonly quota: Pick<Quota, "admit" | "admitPlain">;
   readonly space?: Pick<DiskBudget, "isExhausted"> | undefined;
   readonly authenticator: Authenticator;
@@ -25,13 +29,15 @@ interface ClientProposerParts {
 
 export class ClientProposer {
   readonly #log: RequestProposer;
+  readonly #fairness: Fairness;
   readonly #quota: ClientProposerParts["quota"];
   readonly #space: ClientProposerParts["space"];
   readonly #authenticator: Authenticator;
   readonly #isPlain: ClientProposerParts["isPlain"];
 
-  constructor({ log, quota, space, authenticator, isPlain }: ClientProposerParts) {
+  constructor({ log, fairness, quota, space, authenticator, isPlain }: ClientProposerParts) {
     this.#log = log;
+    this.#fairness = fairness;
     this.#quota = quota;
     this.#space = space;
     this.#authenticator = authenticator;
@@ -44,6 +50,27 @@ export class ClientProposer {
     request: Requests[Kind],
     caller: Caller | undefined,
     encoded?: Uint8Array,
+  ): PromiseLike<Responses[Kind]> {
+    const { clients, writes } = this.#fairness;
+    const body = encoded ?? REQUEST_TYPES[kind].message.encode(request);
+    const cost = body.length + costOfWrite(kind, request);
+    const key = keyOfWrite(kind, request);
+    const ticket = clients.ticketOf(
+      caller,
+      cost > SMALL_WRITE_COST ? Lane.largeWrite : Lane.write,
+      key,
+    );
+    ticket.bytes = body.length;
+    // Services other than KV count their own requests.
+    if (key !== undefined) ticket.countRequest();
+    return writes.run(ticket, cost, () => this.#proposeNow(kind, request, caller, body));
+  }
+
+  #proposeNow<Kind extends RequestKind>(
+    kind: Kind,
+    request: Requests[Kind],
+    caller: Caller | undefined,
+    encoded: Uint8Array,
   ): PromiseLike<Responses[Kind]> {
     const requester = this.#authenticator.requesterIfEnabled(caller);
     // Many small deletions must not take the room that their compaction needs.

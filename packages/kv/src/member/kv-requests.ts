@@ -1,8 +1,8 @@
 /**
  * Answers the requests of etcd's KV service. It defines the order of the steps:
  *
- *     write   validate ─▶ quota ─▶ log ─▶ raft ─▶ apply ─▶ result ─▶ response
- *     read    validate ─▶ (linearizable: one ReadIndex round for all) ─▶ local state ─▶ response
+ *     write   validate ─▶ turn ─▶ quota ─▶ log ─▶ raft ─▶ apply ─▶ result ─▶ response
+ *     read    validate ─▶ (linearizable: one ReadIndex round for all) ─▶ turn ─▶ local state ─▶ response
  *
  * Large results are read over several event loop turns. For a write, this happens after it is
  * applied (large-range.ts).
@@ -15,7 +15,7 @@ import type { ChunkPool } from "../apply/chunk-pool.js";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
 import { lookUpRange, lookUpTxn } from "../apply/look-ups.js";
 import { isLargeDeletion, isLargeTxn } from "../apply/postponed-reads.js";
-import { openRange, type ReadableState } from "../apply/range-cursor.js";
+import { openRange, type RangeCursor, type ReadableState } from "../apply/range-cursor.js";
 import { joinTxn, splitTxn } from "../apply/split-txn.js";
 import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.js";
 import {
@@ -30,6 +30,11 @@ import type { StateMedium } from "../backend/state-medium.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { PendingRead } from "../consensus/pending-read.js";
 import { StoreError } from "../errors/store-error.js";
+import { Lane } from "../fairness/client.js";
+import { hasRoom, readWithRoom, SMALL_ANSWER_BYTES } from "../fairness/large-answer.js";
+import type { Fairness } from "../fairness/open-fairness.js";
+import type { Ticket } from "../fairness/ticket.js";
+import { firstKeyOf } from "../fairness/write-cost.js";
 import {
   type CompactionRequest,
   type CompactionResponse,
@@ -39,6 +44,7 @@ import {
   type PutResponse,
   type RangeRequest,
   type RequestOp,
+  type ResponseHeader,
   TxnRequest,
   TxnResponse,
 } from "../gen/rpc.js";
@@ -58,7 +64,8 @@ import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends ReadableState {
   readonly driver: StepDriver;
-  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly fairness: Fairness;
+  readonly clock: Pick<Clock, "monotonicMs" | "schedule">;
   readonly maxTxnOps: number;
   readonly heap: HeapUse;
   readonly medium: Pick<StateMedium, "space">;
@@ -80,6 +87,10 @@ interface KvRequestsParts extends ReadableState {
  * limit, a small request could read the whole store thousands of times.
  */
 const TXN_EXTRA_BYTES = 256 * 1024 * 1024;
+/** A range of more keys needs several steps, so it does not begin without room for its answer. */
+const LONG_RANGE_KEYS = 256;
+/** Maximum wait for room with a pinned revision. A client that reads no answers must not stop compactions. */
+const PINNED_WAIT_MS = 60_000;
 
 export class KvRequests implements KvApi {
   readonly #parts: KvRequestsParts;
@@ -91,10 +102,12 @@ export class KvRequests implements KvApi {
   range(request: RangeRequest, caller?: Caller): RangeAnswer | PromiseLike<RangeAnswer> {
     validateRange(request);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
+    const lane = request.rangeEnd.length === 0 ? Lane.get : Lane.range;
+    const ticket = this.#parts.fairness.clients.admit(caller, lane, request.key);
     const read = (): RangeAnswer | Promise<RangeAnswer> =>
-      this.#parts.store.phase.whenReadable(() => {
+      this.#readInTurn(ticket, () => {
         this.#checkRead(request, request.revision, caller);
-        return this.#timedRange(request, hidden, caller);
+        return this.#timedRange(request, hidden, ticket);
       });
     return request.serializable ? read() : this.#linearizably(read);
   }
@@ -102,9 +115,10 @@ export class KvRequests implements KvApi {
   async *rangeStream(request: RangeRequest, caller?: Caller): AsyncGenerator<EncodedMessage> {
     validateRangeStream(request);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
+    const ticket = this.#parts.fairness.clients.admit(caller, Lane.range, request.key);
     if (!request.serializable) await this.#parts.reads.wait();
     const checkAccess = (revision: number): void => this.#checkRead(request, revision, caller);
-    yield* streamRange(this.#parts, { request, hidden, signal: caller?.signal, checkAccess });
+    yield* streamRange(this.#parts, { request, hidden, ticket, checkAccess });
   }
 
   /** Throws synchronously if the request is refused before it enters the log. */
@@ -127,15 +141,17 @@ export class KvRequests implements KvApi {
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeFor(request);
     if (hidden) return this.#deleteVisibleKeys(hidden, request, caller);
     const applied = this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
-    return isLargeDeletion(request) ? this.#completeWrite(applied, caller) : applied;
+    return isLargeDeletion(request) ? this.#completeWrite(applied, request.key, caller) : applied;
   }
 
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
     validateTxn(request, this.#parts.maxTxnOps);
     const hidden = this.#guardedKeysFor(caller)?.hiddenRangeForTxn(request);
     if (isReadOnlyTxn(request)) {
+      const lane = isLargeTxn(request) ? Lane.range : Lane.get;
+      const ticket = this.#parts.fairness.clients.admit(caller, lane, firstKeyOf(request));
       const read = (): TxnAnswer | Promise<TxnAnswer> =>
-        this.#parts.store.phase.whenReadable(() => this.#readTxn(request, hidden, caller));
+        this.#readInTurn(ticket, () => this.#readTxn(request, hidden, ticket));
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
     const deletions = rangeDeletionsIn(request);
@@ -149,29 +165,30 @@ export class KvRequests implements KvApi {
   #readTxn(
     request: TxnRequest,
     hidden: KeyRange | undefined,
-    caller: Caller | undefined,
+    ticket: Ticket,
   ): TxnAnswer | Promise<TxnAnswer> {
     const { store, driver } = this.#parts;
+    const { caller } = ticket;
     const checkAccess = (): void => {
       const { auth, authenticator, authorization } = this.#parts.access;
       if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
     };
     checkAccess();
     const lookUp = (): void => lookUpTxn(store, request);
-    const steps = this.#evaluateTxn(request, hidden, caller);
-    const options = { pins: true, signal: caller?.signal };
-    return this.#whenFetched({ lookUp, checkAccess }, caller, () => driver.run(steps, options));
+    const steps = this.#evaluateTxn(request, hidden, ticket);
+    const options = { pins: true, signal: caller?.signal, owner: ticket.client };
+    return this.#whenFetched({ lookUp, checkAccess }, ticket, () => driver.run(steps, options));
   }
 
   *#evaluateTxn(
     request: TxnRequest,
     hidden: KeyRange | undefined,
-    caller: Caller | undefined,
+    ticket: Ticket,
   ): Steps<TxnAnswer | Promise<TxnAnswer>, Wait> {
     const header = this.#parts.header();
     const evaluated = yield* this.#parts.applier.keys.evaluateReadOnly(request, { hidden });
     const response = { ...evaluated, header };
-    return isLargeTxn(request) ? this.#readPostponedPairs(response, caller) : response;
+    return isLargeTxn(request) ? this.#readPostponedPairs(response, ticket) : response;
   }
 
   #whenDeletable<T>(
@@ -190,7 +207,9 @@ export class KvRequests implements KvApi {
   ): PromiseLike<TxnAnswer> {
     if (hidden) return this.#txnOnVisibleKeys(hidden, request, caller);
     const applied = this.#parts.log.propose("txn", request, caller, caller?.encodedRequest);
-    return isLargeTxn(request) ? this.#completeWrite(applied, caller) : applied;
+    return isLargeTxn(request)
+      ? this.#completeWrite(applied, firstKeyOf(request), caller)
+      : applied;
   }
 
   async #deleteVisibleKeys(
@@ -220,17 +239,19 @@ export class KvRequests implements KvApi {
     const split = splitTxn(request, hidden);
     const applied = this.#parts.log.propose("txn", split, caller);
     if (!isLargeTxn(split)) return joinTxn(request, await applied);
-    const answer = await this.#completeWrite(applied, caller);
+    const answer = await this.#completeWrite(applied, firstKeyOf(request), caller);
     return joinTxn(request, TxnResponse.decode(answer.toBytes()));
   }
 
   async #completeWrite(
     applied: PromiseLike<TxnResponse | DeleteRangeResponse>,
+    key: Uint8Array,
     caller: Caller | undefined,
   ): Promise<EncodedMessage> {
     const response = await applied;
     try {
-      return await this.#readPostponedPairs(response, caller);
+      const ticket = this.#parts.fairness.clients.ticketOf(caller, Lane.range, key);
+      return await ticket.measure(() => this.#readPostponedPairs(response, ticket));
     } catch (error) {
       // A snapshot has replaced the pairs. Returning "compacted" would wrongly suggest that nothing
       // was written.
@@ -242,20 +263,57 @@ export class KvRequests implements KvApi {
   /** Reads the pairs that the applier has postponed. */
   #readPostponedPairs(
     response: TxnResponse | DeleteRangeResponse,
-    caller: Caller | undefined,
+    ticket: Ticket,
   ): EncodedMessage | Promise<EncodedMessage> {
     const { store, chunks } = this.#parts;
     const cursor = new AnswerCursor(this.#parts, response, chunks);
+    let bytes: number | undefined;
     try {
       const mayRead = store.phase.canRead && !store.reads.isSlow;
-      if (mayRead && cursor.step()) return cursor.finish();
+      if (mayRead && cursor.step()) bytes = cursor.byteLength;
     } catch (error) {
       cursor.close();
       throw error;
     }
+    if (bytes !== undefined && bytes <= SMALL_ANSWER_BYTES) return cursor.finish();
+    if (hasRoom(ticket, bytes)) {
+      return readWithRoom(ticket, bytes, () =>
+        bytes === undefined ? this.#finishPairs(cursor, ticket) : cursor.finish(),
+      );
+    }
+    // A new cursor waits without the pairs that this one has read.
+    const unread = new AnswerCursor(this.#parts, response, chunks);
+    cursor.close();
+    return this.#readPairsLater(unread, bytes, ticket);
+  }
+
+  async #readPairsLater(
+    cursor: AnswerCursor,
+    bytes: number | undefined,
+    ticket: Ticket,
+  ): Promise<EncodedMessage> {
+    let isPinned = true;
+    const timer = this.#parts.clock.schedule(PINNED_WAIT_MS, () => {
+      isPinned = false;
+      cursor.close();
+    });
+    try {
+      return await readWithRoom(ticket, bytes, () => {
+        timer.cancel();
+        if (!isPinned) throw new StoreError("timeout");
+        return this.#finishPairs(cursor, ticket);
+      });
+    } finally {
+      timer.cancel();
+      cursor.close();
+    }
+  }
+
+  async #finishPairs(cursor: AnswerCursor, ticket: Ticket): Promise<EncodedMessage> {
+    const { store, driver } = this.#parts;
     const bytesMax = Math.min(ANSWER_BYTES_MAX, store.log.bytes + TXN_EXTRA_BYTES);
-    const limits = { signal: caller?.signal, bytesMax };
-    return finishRange(cursor, this.#parts.driver, limits).then(() => cursor.finish());
+    await finishRange(cursor, driver, { ticket, signal: ticket.caller?.signal, bytesMax });
+    return cursor.finish();
   }
 
   /** With `physical`, resolves only after the space has been freed. */
@@ -285,7 +343,7 @@ export class KvRequests implements KvApi {
   #timedRange(
     request: RangeRequest,
     hidden: KeyRange | undefined,
-    caller: Caller | undefined,
+    ticket: Ticket,
   ): RangeAnswer | Promise<RangeAnswer> {
     const { clock, metrics } = this.#parts;
     const startedMs = clock.monotonicMs();
@@ -293,8 +351,8 @@ export class KvRequests implements KvApi {
       metrics.onRange(isSuccess, (clock.monotonicMs() - startedMs) / 1_000);
     try {
       const answer = this.#parts.store.reads.isSlow
-        ? this.#rangeAfterFetch(request, hidden, caller)
-        : this.#rangeNow(request, hidden, caller);
+        ? this.#rangeAfterFetch(request, hidden, ticket)
+        : this.#rangeNow(request, hidden, ticket);
       // The caller gets the error from `answer` itself.
       if (answer instanceof Promise)
         answer.then(
@@ -312,12 +370,12 @@ export class KvRequests implements KvApi {
   #rangeAfterFetch(
     request: RangeRequest,
     hidden: KeyRange | undefined,
-    caller: Caller | undefined,
+    ticket: Ticket,
   ): RangeAnswer | Promise<RangeAnswer> {
     const lookUp = (): void => lookUpRange(this.#parts.store, request, hidden);
-    const checkAccess = (): void => this.#checkRead(request, request.revision, caller);
-    return this.#whenFetched({ lookUp, checkAccess }, caller, () =>
-      this.#rangeNow(request, hidden, caller),
+    const checkAccess = (): void => this.#checkRead(request, request.revision, ticket.caller);
+    return this.#whenFetched({ lookUp, checkAccess }, ticket, () =>
+      this.#rangeNow(request, hidden, ticket),
     );
   }
 
@@ -327,7 +385,7 @@ export class KvRequests implements KvApi {
    */
   #whenFetched<T>(
     { lookUp, checkAccess }: { readonly lookUp: () => void; readonly checkAccess: () => void },
-    caller: Caller | undefined,
+    ticket: Ticket,
     read: () => T | Promise<T>,
   ): T | Promise<T> {
     const { reads, phase } = this.#parts.store;
@@ -335,9 +393,9 @@ export class KvRequests implements KvApi {
     if (!fetched) return read();
     return fetched.then(() =>
       phase.whenReadable(() => {
-        caller?.signal?.throwIfAborted();
+        ticket.throwIfOver();
         checkAccess();
-        return read();
+        return ticket.measure(read);
       }),
     );
   }
@@ -345,13 +403,49 @@ export class KvRequests implements KvApi {
   #rangeNow(
     request: RangeRequest,
     hidden: KeyRange | undefined,
-    caller: Caller | undefined,
+    ticket: Ticket,
   ): RangeAnswer | Promise<RangeAnswer> {
     const header = this.#parts.header();
     const cursor = openRange(this.#parts, request, { pool: this.#parts.chunks, hidden });
-    if (cursor.step()) return cursor.finish(header);
-    const limits = { signal: caller?.signal, bytesMax: ANSWER_BYTES_MAX };
-    return finishRange(cursor, this.#parts.driver, limits).then(() => cursor.finish(header));
+    const mustWait = isLongRange(request, cursor) && !hasRoom(ticket, undefined);
+    const bytes = !mustWait && cursor.step() ? cursor.byteLength : undefined;
+    if (bytes !== undefined && bytes <= SMALL_ANSWER_BYTES) return cursor.finish(header);
+    if (hasRoom(ticket, bytes)) {
+      return readWithRoom(ticket, bytes, () =>
+        bytes === undefined ? this.#finishRange(cursor, header, ticket) : cursor.finish(header),
+      );
+    }
+    // The range begins again later, so that it holds neither memory nor a revision meanwhile.
+    cursor.close();
+    return readWithRoom(ticket, bytes, () => this.#restartRange(request, hidden, ticket));
+  }
+
+  #restartRange(
+    request: RangeRequest,
+    hidden: KeyRange | undefined,
+    ticket: Ticket,
+  ): Promise<EncodedMessage> {
+    return this.#parts.store.phase.whenReadable(() => {
+      this.#checkRead(request, request.revision, ticket.caller);
+      const cursor = openRange(this.#parts, request, { pool: this.#parts.chunks, hidden });
+      cursor.pin();
+      return this.#finishRange(cursor, this.#parts.header(), ticket);
+    });
+  }
+
+  async #finishRange(
+    cursor: RangeCursor,
+    header: ResponseHeader,
+    ticket: Ticket,
+  ): Promise<EncodedMessage> {
+    const limits = { ticket, signal: ticket.caller?.signal, bytesMax: ANSWER_BYTES_MAX };
+    await finishRange(cursor, this.#parts.driver, limits);
+    return cursor.finish(header);
+  }
+
+  #readInTurn<T>(ticket: Ticket, read: () => T | Promise<T>): T | Promise<T> {
+    const { fairness, store } = this.#parts;
+    return fairness.turns.run(ticket, () => store.phase.whenReadable(read));
   }
 
   #guardedKeysFor(caller: Caller | undefined): GuardedKeys | undefined {
@@ -363,4 +457,10 @@ export class KvRequests implements KvApi {
     this.#parts.reads.whenReadable(pending);
     return pending;
   }
+}
+
+/** Must be called before the cursor's first step. At an older revision, the number of keys is unknown. */
+function isLongRange({ rangeEnd, countOnly, limit }: RangeRequest, cursor: RangeCursor): boolean {
+  const isLimited = rangeEnd.length === 0 || countOnly || (limit > 0 && limit <= LONG_RANGE_KEYS);
+  return !isLimited && cursor.totals.count > LONG_RANGE_KEYS;
 }

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
+import { Lane } from "../fairness/client.js";
 import { StepDriver } from "../state/step-driver.js";
+import { ClientsFixture } from "../testing/clients-fixture.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import { finishRange } from "./large-range.js";
 
@@ -18,7 +20,9 @@ it("finishRange() closes the cursor and runs no further step when the client has
   // Each step takes a whole turn.
   const clock = { monotonicMs: () => 10 * calls.length };
   const driver = new StepDriver({ store: new StateFixture().store, clock, defer: setImmediate });
-  const finished = finishRange(cursor, driver, { signal: client.signal, bytesMax: Infinity });
+  const ticket = new ClientsFixture().admit("a:1", Lane.range);
+  const limits = { ticket, signal: client.signal, bytesMax: Infinity };
+  const finished = finishRange(cursor, driver, limits);
   await expect(finished).rejects.toThrow("cancelled");
   expect(calls).toEqual(["step", "step", "close"]);
 });

@@ -1,12 +1,14 @@
 /** Reads an answer that is too large for one turn. All steps read the same revision (range-cursor.ts). */
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { RangeCursor } from "../apply/range-cursor.js";
+import type { Ticket } from "../fairness/ticket.js";
 import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
 import type { StepDriver } from "../state/step-driver.js";
 
 type Cursor = Pick<RangeCursor, "readAhead" | "step" | "close" | "byteLength">;
 
 export interface ReadLimits {
+  readonly ticket: Pick<Ticket, "client" | "hasLightClient" | "measure">;
   /** Aborted when the client has left. */
   readonly signal: AbortSignal | undefined;
   readonly bytesMax: number;
@@ -24,19 +26,22 @@ export async function finishRange(
   limits: ReadLimits,
 ): Promise<boolean> {
   try {
-    return await driver.run(stepsOf(cursor, limits), { signal: limits.signal });
+    const options = { signal: limits.signal, owner: limits.ticket.client };
+    return await driver.run(stepsOf(cursor, limits), options);
   } finally {
     cursor.close();
   }
 }
 
 function* stepsOf(cursor: Cursor, limits: ReadLimits): Steps<boolean, Wait> {
+  const { ticket } = limits;
   yield cursor.readAhead() ?? END_OF_TURN;
   for (;;) {
-    const isDone = cursor.step();
+    const isDone = ticket.measure(() => cursor.step());
     if (cursor.byteLength > limits.bytesMax) throw tooLargeError(limits.bytesMax);
     if (isDone || cursor.byteLength >= (limits.endBytes ?? Infinity)) return isDone;
-    yield cursor.readAhead() ?? 0; // No cost, because time limits the turn.
+    // Steps have no cost, because time limits the turn. A light client waits for only one step.
+    yield cursor.readAhead() ?? (ticket.hasLightClient ? END_OF_TURN : 0);
   }
 }
 

@@ -7,6 +7,8 @@ import { type GuardedKeys, isReservedLease, reservedLease } from "../apply/guard
 import type { Access } from "../authentication/access.js";
 import type { Caller } from "../authentication/authenticator.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
+import { Lane } from "../fairness/client.js";
+import type { Fairness } from "../fairness/open-fairness.js";
 import type {
   LeaseGrantRequest,
   LeaseGrantResponse,
@@ -42,6 +44,7 @@ interface LeaseRequestsParts extends ReadableState {
   /** Sends lease requests to the leader. */
   readonly leaderLeases: PeerLeases;
   readonly access: Access;
+  readonly fairness: Fairness;
   /** Undefined if every caller may access all keys. */
   readonly guard: GuardedKeyAccess | undefined;
   readonly random: Random;
@@ -86,11 +89,19 @@ export class LeaseRequests implements LeaseApi {
     request: LeaseKeepAliveRequest,
     caller?: Caller,
   ): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse> {
+    const { clients, turns } = this.#parts.fairness;
+    return turns.run(clients.admit(caller, Lane.renewal), () => this.#renew(request, caller));
+  }
+
+  #renew(
+    request: LeaseKeepAliveRequest,
+    caller: Caller | undefined,
+  ): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse> {
     this.#guardedKeysFor(caller)?.checkLease(request.id);
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) {
       const { phase } = this.#parts.store;
-      if (!phase.canRead) return phase.whenReadable(() => this.keepAlive(request, caller));
+      if (!phase.canRead) return phase.whenReadable(() => this.#renew(request, caller));
       authorization.checkLeaseWritable(authenticator.requesterOf(caller), request.id);
     }
     const renewed = this.#parts.leaderLeases.renew(request);
@@ -122,7 +133,8 @@ export class LeaseRequests implements LeaseApi {
   async leases(caller?: Caller): Promise<LeaseLeasesResponse> {
     await this.#parts.reads.wait();
     await this.#parts.outlastFormerLeader();
-    const options = { pins: true, signal: caller?.signal };
+    const owner = this.#parts.fairness.clients.ticketOf(caller, Lane.other).client;
+    const options = { pins: true, signal: caller?.signal, owner };
     const found = await this.#parts.driver.run(this.#listLeases(caller), options);
     const closed = this.#guardedKeysFor(caller);
     const leases = found.flatMap(({ id }) => (closed && isReservedLease(id) ? [] : [{ id }]));

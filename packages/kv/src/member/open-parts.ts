@@ -8,9 +8,11 @@ import { setMaxListeners } from "node:events";
 import { ETCD_API_VERSION } from "@sagong/base";
 import { PeerChannels } from "../cluster/peer-channels.js";
 import { StoreError } from "../errors/store-error.js";
+import { openFairness } from "../fairness/open-fairness.js";
 import { Follower } from "../follow/follower.js";
 import { RangeRequest } from "../gen/rpc.js";
 import type { HttpSource } from "../http/http-handler.js";
+import { type LoadReportParts, reportLoad } from "../http/load-report.js";
 import { type Integrity, openIntegrity } from "../integrity/open-integrity.js";
 import { SlowRequestLog } from "../rpc/slow-request-log.js";
 import type { KvApi } from "../rpc/store-api.js";
@@ -66,8 +68,13 @@ export function openParts(context: MemberContext): MemberParts {
     config.guardedPrefix === undefined
       ? undefined
       : new GuardedKeyAccess(config.guardedPrefix, state.store);
+  const { authenticator } = access;
+  const fairness = openFairness({ ...context, ...consensus, authenticator });
+  raft.onLeaderChange(({ leaderId }) => {
+    if (leaderId !== undefined) fairness.writes.onNewLeader();
+  });
   const common = { header, consensus, background, upkeep, leases, membership, access, guard };
-  const requests = openRequests(context, { ...common, isLearner, isDamaged });
+  const requests = openRequests(context, { ...common, fairness, isLearner, isDamaged });
   const { maintenance } = requests;
   const integrity = openIntegrity({
     ...context,
@@ -86,6 +93,7 @@ export function openParts(context: MemberContext): MemberParts {
     ...openServices(context, {
       ...common,
       ...requests,
+      fairness,
       users,
       integrity,
       follower,
@@ -93,7 +101,7 @@ export function openParts(context: MemberContext): MemberParts {
       isDamaged,
       signal,
     }),
-    http: httpSource(context, { ...requests, consensus, upkeep, follower, isLearner }),
+    http: httpSource(context, { ...common, ...requests, fairness, follower, isLearner }),
     start: async () => {
       await upkeep.quota.start();
       integrity.start();
@@ -196,7 +204,8 @@ function httpSource(
     upkeep,
     follower,
     isLearner,
-  }: {
+    ...loadParts
+  }: LoadReportParts & {
     readonly kv: KvApi;
     readonly maintenance: MaintenanceRequests;
     readonly consensus: Consensus;
@@ -220,6 +229,7 @@ function httpSource(
       if (!serializable && follower.mayFollow) await follower.waitForSource();
       await kv.range({ ...probe, serializable });
     },
+    load: (caller) => reportLoad(loadParts, caller),
     version: () => ({
       etcdserver: ETCD_API_VERSION,
       etcdcluster: ETCD_API_VERSION,

@@ -2,6 +2,7 @@
 import { ChunkPool } from "../apply/chunk-pool.js";
 import type { Access } from "../authentication/access.js";
 import { SnapshotStreams } from "../backup/send-snapshot.js";
+import type { Fairness } from "../fairness/open-fairness.js";
 import type { Upkeep } from "../upkeep/open-upkeep.js";
 import { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
@@ -32,6 +33,7 @@ export function openRequests(
     readonly leases: Leases;
     readonly membership: MembershipPart;
     readonly access: Access;
+    readonly fairness: Fairness;
     readonly guard: GuardedKeyAccess | undefined;
     readonly isLearner: () => boolean;
     readonly isDamaged: () => boolean;
@@ -43,6 +45,7 @@ export function openRequests(
   const chunks = new ChunkPool(clock);
   const log = new ClientProposer({
     log: consensus.log,
+    fairness: parts.fairness,
     quota: upkeep.quota,
     space: state.medium.space,
     authenticator: access.authenticator,

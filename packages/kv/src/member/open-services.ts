@@ -4,6 +4,7 @@
  */
 import { createHealthService, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
 import type { Access } from "../authentication/access.js";
+import type { Fairness } from "../fairness/open-fairness.js";
 import { createFollowService } from "../follow/follow-service.js";
 import type { Follower } from "../follow/follower.js";
 import { guardCopy } from "../follow/guard-copy.js";
@@ -22,6 +23,7 @@ import {
 } from "../rpc/services.js";
 import { SlowRequestLog } from "../rpc/slow-request-log.js";
 import type { KvApi, LeaseApi } from "../rpc/store-api.js";
+import { takeTurns } from "../rpc/take-turns.js";
 import { createWatchService } from "../rpc/watch-service.js";
 import type { Upkeep } from "../upkeep/open-upkeep.js";
 import type { AuthRequests } from "./auth-requests.js";
@@ -39,6 +41,7 @@ interface ServiceParts {
   readonly maintenance: MaintenanceRequests;
   readonly users: AuthRequests;
   readonly access: Access;
+  readonly fairness: Fairness;
   readonly guard: GuardedKeyAccess | undefined;
   readonly header: HeaderFactory;
   readonly consensus: Consensus;
@@ -74,7 +77,7 @@ const PLAIN_WATCH_SHARE = 1 / 4;
 
 export function openServices(context: MemberContext, parts: ServiceParts): Services {
   const { clock, clientUse, isServing } = context;
-  const { maintenance, integrity, leases, guard, follower } = parts;
+  const { maintenance, integrity, leases, guard, follower, fairness } = parts;
   const { startup } = parts.consensus;
   const edge = interceptorDependenciesOf(context, parts);
   const limitMs = context.config.warningUnaryRequestMs;
@@ -87,13 +90,14 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
       ...edge,
       clientUse,
       slowCalls,
+      clients: fairness.clients,
     });
   const basic = [
     createKvService(parts.kv),
-    createLeaseService(parts.lease),
-    createClusterService(maintenance),
-    createMaintenanceService(maintenance),
-    createAuthService(parts.users),
+    takeTurns(createLeaseService(parts.lease), fairness),
+    takeTurns(createClusterService(maintenance), fairness),
+    takeTurns(createMaintenanceService(maintenance), fairness),
+    takeTurns(createAuthService(parts.users), fairness),
     watchService(context, parts),
     createFollowService(follower, parts.header),
   ].map((service) => addGuard(guardCopy(service, follower, context.config.follow)));
@@ -135,7 +139,7 @@ function interceptorDependenciesOf(
 
 function watchService(
   { config, state, clientUse, clock, random, metrics }: MemberContext,
-  { header, background, guard, access, consensus, upkeep }: ServiceParts,
+  { header, background, guard, access, consensus, upkeep, fairness }: ServiceParts,
 ): ServiceImplementation {
   const { watchable, store } = state;
   return createWatchService({
@@ -154,5 +158,6 @@ function watchService(
     oldestRevisionOf: (call) => guard?.compactionOf(call)?.revision ?? 0,
     plainWatchBytesMax: upkeep.quota.heap.limitBytes * PLAIN_WATCH_SHARE,
     access,
+    fairness,
   });
 }

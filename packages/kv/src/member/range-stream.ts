@@ -12,6 +12,8 @@ import { isFiltered } from "../apply/range.js";
 import { RangeCursor, type ReadableState, TAG_KVS } from "../apply/range-cursor.js";
 import { validateRange } from "../apply/validate-request.js";
 import { StoreError } from "../errors/store-error.js";
+import { take } from "../fairness/large-answer.js";
+import type { Ticket } from "../fairness/ticket.js";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
 import type { KeyRange } from "../mvcc/key-range.js";
 import type { StepDriver } from "../state/step-driver.js";
@@ -26,7 +28,7 @@ interface RangeStreamParts extends ReadableState {
 interface StreamedRead {
   readonly request: RangeRequest;
   readonly hidden: KeyRange | undefined;
-  readonly signal: AbortSignal | undefined;
+  readonly ticket: Ticket;
   /** Throws if the caller may not read the keys at this revision. Called before each message. */
   readonly checkAccess: (revision: number) => void;
 }
@@ -54,9 +56,27 @@ export function validateRangeStream(request: RangeRequest): void {
 /** Yields encoded RangeStreamResponses. */
 export async function* streamRange(
   parts: RangeStreamParts,
-  { request, hidden, signal, checkAccess }: StreamedRead,
+  read: StreamedRead,
+): AsyncGenerator<EncodedMessage> {
+  const { ticket } = read;
+  const { rangeStreams } = ticket.connection;
+  await take(ticket, rangeStreams, 1);
+  try {
+    for await (const message of readMessages(parts, read)) {
+      ticket.charge(message);
+      yield message;
+    }
+  } finally {
+    rangeStreams.release(1);
+  }
+}
+
+async function* readMessages(
+  parts: RangeStreamParts,
+  { request, hidden, ticket, checkAccess }: StreamedRead,
 ): AsyncGenerator<EncodedMessage> {
   const { store, driver } = parts;
+  const signal = ticket.caller?.signal;
   while (!store.phase.canRead) await store.phase.whenReadable(() => {});
   checkAccess(request.revision);
   const header = parts.header();
@@ -69,7 +89,7 @@ export async function* streamRange(
     if (isDone || writer.byteLength >= endBytes) return;
     if (upTo.main < store.compactRevision) throw new StoreError("compacted");
     cursor.pin();
-    isDone = await finishRange(cursor, driver, { signal, bytesMax: Infinity, endBytes });
+    isDone = await finishRange(cursor, driver, { ticket, signal, bytesMax: Infinity, endBytes });
   };
   for (let takenBytes = 0; ;) {
     await readUpTo(takenBytes + MESSAGE_BYTES);

@@ -74,6 +74,7 @@ export interface MemberContext extends Pick<
   | "clock"
   | "logger"
   | "afterCurrent"
+  | "defer"
   | "onFatal"
   | "isServing"
   | "jwtKeys"

@@ -16,6 +16,8 @@ import { BackendError } from "../backend/backend-error.js";
 import type { Counter, Histogram, MetricsRegistry } from "@sagong/base";
 import type { ClientActivity } from "./client-activity.js";
 import { StoreError } from "../errors/store-error.js";
+import { Lane } from "../fairness/client.js";
+import type { Clients } from "../fairness/clients.js";
 import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
 import type { SlowRequestLog } from "./slow-request-log.js";
 import { toRpcError } from "./status-codes.js";
@@ -32,6 +34,8 @@ export interface InterceptorDependencies {
   readonly clientUse?: Pick<ClientActivity, "recordCall">;
   /** Undefined if the callers are members. */
   readonly slowCalls?: SlowRequestLog;
+  /** Counts the bytes of watch events. Undefined if the callers are members. */
+  readonly clients?: Pick<Clients, "ticketOf">;
   /** Called when a request has found that the database is damaged or cannot be read. The member must stop. */
   readonly onUnreadable: (error: unknown) => void;
 }
@@ -125,7 +129,7 @@ function interceptUnary(
 function interceptStream(
   handler: AnyStream,
   observer: MethodObserver,
-  { leader, clock, clientUse }: InterceptorDependencies,
+  { leader, clock, clientUse, clients }: InterceptorDependencies,
 ): AnyStream {
   return (input, call) => {
     const startedMs = clock.monotonicMs();
@@ -142,8 +146,12 @@ function interceptStream(
       const forget = needsLeader
         ? leader.onLeaderMissing(() => responses.abandon(new StoreError("noLeader")))
         : undefined;
+      const ticket = clients?.ticketOf(call, Lane.watch);
       responses.observe({
-        sent: (count) => observer.recordSent(count),
+        sent: (count, bytes) => {
+          observer.recordSent(count);
+          if (bytes > 0) ticket?.countEvents(bytes);
+        },
         ended: () => {
           forget?.();
           observer.recordSuccess(startedMs);

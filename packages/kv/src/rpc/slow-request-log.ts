@@ -92,7 +92,7 @@ function describeKeys({ key, rangeEnd }: Pick<RangeRequest, "key" | "rangeEnd">)
 }
 
 /** Escapes all bytes except visible ASCII characters, so that a key cannot forge a line. */
-function printKey(key: Uint8Array): string {
+export function printKey(key: Uint8Array): string {
   const text = String.fromCharCode(...key.subarray(0, KEY_BYTES_MAX)).replaceAll(
     /[^!-[\]-~]/g,
     (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`,

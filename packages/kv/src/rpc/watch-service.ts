@@ -7,6 +7,8 @@ import type { GuardedKeys } from "../apply/guarded-keys.js";
 import type { Access } from "../authentication/access.js";
 import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
+import { Lane } from "../fairness/client.js";
+import type { Fairness } from "../fairness/open-fairness.js";
 import {
   type WatchCreateRequest,
   type WatchRequest,
@@ -30,6 +32,7 @@ interface WatchServiceDependencies extends Omit<
   /** Maximum heap bytes for the watches of all callers without access to guarded keys. */
   readonly plainWatchBytesMax: number;
   readonly access: Access;
+  readonly fairness: Fairness;
   /** Requests are read only when the member has caught up after its start. */
   readonly startup: Pick<StartupGate, "isOpen" | "wait">;
 }
@@ -62,7 +65,7 @@ function watch(
     onClosed: () => sessions.delete(session),
   });
   sessions.add(session);
-  void receiveRequests(requests, session, dependencies);
+  void receiveRequests(requests, { session, call }, dependencies);
   return session.outbox;
 }
 
@@ -84,13 +87,15 @@ function watchDenialReason(
 /** Never rejects. If the client closes only its side of the stream, its watches continue, as in etcd. */
 async function receiveRequests(
   requests: AsyncIterable<WatchRequest>,
-  session: WatchSession,
-  { startup }: WatchServiceDependencies,
+  { session, call }: { readonly session: WatchSession; readonly call: ServerCall },
+  { startup, fairness: { clients, turns } }: WatchServiceDependencies,
 ): Promise<void> {
   try {
     if (!startup.isOpen) await startup.wait();
     for await (const request of requests) {
-      session.handle(request);
+      const asked = request.requestUnion;
+      const key = asked?.kind === "createRequest" ? asked.value.key : undefined;
+      await turns.run(clients.admit(call, Lane.watch, key), () => session.handle(request));
       await session.waitForRoom();
     }
   } catch (error) {

@@ -56,7 +56,13 @@ export async function openConnection(endpoint, localAddress) {
       return true;
     },
   };
-  const socket = connect({ host: hostname, port: Number(port), localAddress, noDelay: true, onread });
+  const socket = connect({
+    host: hostname,
+    port: Number(port),
+    localAddress,
+    noDelay: true,
+    onread,
+  });
   const timer = setTimeout(
     () => socket.destroy(new Error(`no connection to ${endpoint} in ${CONNECT_LIMIT_MS} ms`)),
     CONNECT_LIMIT_MS,

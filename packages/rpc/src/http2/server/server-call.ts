@@ -7,7 +7,7 @@
  * handler has no effect on it.
  */
 import { gzipSync } from "node:zlib";
-import type { PeerIdentity, ServerCall } from "../../handler.js";
+import type { CallConnection, PeerIdentity, ServerCall } from "../../handler.js";
 import { EncodedMessage } from "../../message/encoded-message.js";
 import type { AnyMethod } from "../../message/method.js";
 import { type Metadata, RpcError, StatusCode } from "../../status.js";
@@ -34,7 +34,7 @@ const OK_ENDING: StreamEnding = { kind: "trailers", fields: OK_TRAILERS, isShare
 const GZIP_LEVEL = 1;
 
 /** The data that all calls of one connection share. */
-export interface CallHost extends StreamHost {
+export interface CallHost extends StreamHost, CallConnection {
   readonly requestBytesMax: number;
   readonly deadlines: DeadlineTimer;
   readonly budget: ReceiveBudget;
@@ -47,6 +47,8 @@ export interface CallHost extends StreamHost {
    * never happens, the callback is not called.
    */
   whenSent(streamId: number, then: () => void): void;
+  /** See `ServerCall`. */
+  whenClosed(streamId: number, then: () => void): void;
 }
 
 /** The data that calls with the same header fields share: clients often repeat a request's fields. */
@@ -104,6 +106,14 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
 
   admit(): void {
     this.host.admit();
+  }
+
+  get connection(): CallConnection {
+    return this.host;
+  }
+
+  whenClosed(then: () => void): void {
+    this.host.whenClosed(this.streamId, then);
   }
 
   get isOver(): boolean {

@@ -74,6 +74,10 @@ export class ServerSocket implements CallHost, WatchedConnection {
   readonly #users = new StreamMap<StreamHandler>();
   /** Callbacks by stream, for responses that are not completely sent yet. */
   readonly #waiting = new Map<number, () => void>();
+  /** Callbacks by stream, which also run if the stream or the socket fails. */
+  readonly #closing = new Map<number, () => void>();
+  /** Number of handlers that have paused the input. */
+  #pauses = 0;
   readonly #meanings: RequestRouteCache;
   #isAwake = false;
   readonly #flush = (): void => {
@@ -152,6 +156,20 @@ export class ServerSocket implements CallHost, WatchedConnection {
 
   whenSent(streamId: number, then: () => void): void {
     this.#waiting.set(streamId, then);
+  }
+
+  whenClosed(streamId: number, then: () => void): void {
+    if (this.#socket.destroyed || !this.connection.isOpen(streamId)) then();
+    else this.#closing.set(streamId, then);
+  }
+
+  pause(): () => void {
+    this.#pauses++;
+    this.#socket.pause();
+    return () => {
+      this.#pauses--;
+      this.#resumeInput();
+    };
   }
 
   // Interface for `TimeoutMonitor`
@@ -271,6 +289,15 @@ export class ServerSocket implements CallHost, WatchedConnection {
       socket.pause();
     }
     if (socket.writableNeedDrain || connection.isClosed) this.#timeoutWatch.onStalled();
+    if (this.#closing.size > 0) this.#reportClosedStreams();
+  }
+
+  #reportClosedStreams(): void {
+    for (const [streamId, then] of this.#closing) {
+      if (!this.#socket.destroyed && this.connection.isOpen(streamId)) continue;
+      this.#closing.delete(streamId);
+      then();
+    }
   }
 
   /** Removes and returns the callbacks whose streams have ended. */
@@ -287,7 +314,12 @@ export class ServerSocket implements CallHost, WatchedConnection {
   #onDrain(): void {
     this.#timeoutWatch.onProgress();
     this.#write();
-    if (this.connection.wantsInput && this.#socket.isPaused()) this.#socket.resume();
+    this.#resumeInput();
+  }
+
+  #resumeInput(): void {
+    const isWanted = this.#pauses === 0 && this.connection.wantsInput;
+    if (isWanted && this.#socket.isPaused()) this.#socket.resume();
   }
 
   #onClose(): void {
@@ -296,6 +328,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     const error = new RpcError(StatusCode.cancelled, "the client closed the connection");
     for (const user of this.#users.values()) user.onCancel(error);
     this.connection.close(ErrorCode.noError, ""); // Returns its windows to the budget.
+    this.#reportClosedStreams();
   }
 }
 

@@ -1,0 +1,57 @@
+import { encodeUtf8 } from "@sagong/base";
+import { describe, expect, it } from "vitest";
+import { ClientsFixture } from "../testing/clients-fixture.js";
+import { Lane } from "./client.js";
+
+const namesOf = (rows: readonly (readonly [string, unknown])[]): string[] =>
+  rows.map(([name]) => name);
+
+describe("Clients", () => {
+  it.each([
+    ["/registry/pods/default/web/0", "/registry/pods/default/"],
+    ["/registry/minions/node-1", "/registry/minions/"],
+    ["session:42", "session:"],
+    ["user1234", "user"],
+    ["/flat", "/flat"],
+    ["x".repeat(1_000), "x".repeat(96)],
+  ])("counts the key %s under its prefix", (key, prefix) => {
+    const fixture = new ClientsFixture();
+    for (const one of [`${prefix}more/`, key, key]) fixture.admit("a:1", Lane.get, encodeUtf8(one));
+    expect(namesOf(fixture.fairness.clients.recentLoad(1).prefixes)).toEqual([prefix]);
+  });
+
+  it("keeps the heavy names among any number of light ones, in bounded memory", () => {
+    const fixture = new ClientsFixture();
+    for (let i = 0; i < 5_000; i++) {
+      fixture.admit(`host-${i}:1`, Lane.get, encodeUtf8(`${i}/key`));
+      if (i % 100 === 0) fixture.admit(`[::1]:${i}`, Lane.get, encodeUtf8("hot/key"));
+    }
+    const { clients, prefixes } = fixture.fairness.clients.recentLoad(Infinity);
+    expect(clients[0]).toMatchObject(["address:[::1]", { requests: 50 }]);
+    expect(prefixes[0]).toMatchObject(["hot/", { requests: 50 }]);
+    expect(Math.max(clients.length, prefixes.length)).toBeLessThanOrEqual(1_000);
+  });
+
+  it("reports the load of the last one or two minutes", () => {
+    const fixture = new ClientsFixture();
+    const after = (ms: number): string[] => {
+      fixture.nowMs += ms;
+      return namesOf(fixture.fairness.clients.recentLoad(5).clients);
+    };
+    fixture.admit("a:1", Lane.get);
+    expect([after(61_000), after(61_000)]).toEqual([["address:a"], []]);
+    fixture.admit("a:1", Lane.get);
+    expect(after(600_000)).toEqual([]);
+  });
+
+  it("forgets an idle connection, unless it still holds an answer", () => {
+    const fixture = new ClientsFixture();
+    const [idle, holding] = [fixture.admit("a:1", Lane.get), fixture.admit("a:2", Lane.get)];
+    void holding.connection.longAnswers.take(1);
+    for (let i = 0; i < 2; i++) {
+      fixture.nowMs += 1_000;
+      fixture.admit("b:1", Lane.get);
+    }
+    expect([...idle.client.connections.keys()]).toEqual(["a:2"]);
+  });
+});
