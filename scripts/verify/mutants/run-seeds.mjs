@@ -58,6 +58,14 @@ async function simulationOf() {
     return (await import("../../../packages/robustness/dist/mutants/simulate-state.js"))
       .simulateState;
   }
+  if (simulation === "link") {
+    const { simulateLink } = await import("@sagong/rpc/simulation");
+    return async (/** @type {{ seed: number }} */ { seed }) => {
+      const text = simulateLink(seed);
+      const violations = text === undefined ? [] : [{ guarantee: "link-used-well", text }];
+      return { violations, digest: text ?? "" };
+    };
+  }
   return (await import("../../../packages/robustness/dist/simulation/simulate.js")).simulate;
 }
 

@@ -1,5 +1,6 @@
 /** All mutants, in the order of the reports. */
 import { AUTH_MUTANTS } from "./auth-mutants.js";
+import { CONDITION_MUTANTS } from "./condition-mutants.js";
 import { ETCD_MUTANTS } from "./etcd-mutants.js";
 import { KV_MUTANTS } from "./kv-mutants.js";
 import { LEASE_MUTANTS } from "./lease-mutants.js";
@@ -18,6 +19,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...ETCD_MUTANTS,
   ...RAFT_MUTANTS,
   ...PROGRESS_MUTANTS,
+  ...CONDITION_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...STORAGE_MUTANTS,
   ...SPACE_MUTANTS,

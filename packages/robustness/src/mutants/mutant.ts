@@ -23,6 +23,8 @@ export type CheckedGuarantee =
   | "members-equal"
   /** Violations in a simulation of raft's cores: see packages/raft/src/testing/simulation.ts. */
   | "raft-group"
+  /** Violations in a simulation of one HTTP/2 connection: see packages/rpc/src/testing/simulate-link.ts. */
+  | "link-used-well"
   /** Violations in a simulation of one state machine: see packages/kv/src/testing/simulate-rebuilds.ts. */
   | "rebuilt-as-served";
 
@@ -49,9 +51,9 @@ export interface Mutant {
 /**
  * `rollout` simulates the orchestrator (simulate-rollout.ts). `raft` simulates only raft's cores
  * (simulate-group.ts). `state` simulates one state machine (simulate-state.ts). `space` fills
- * small disks (simulate-space.ts).
+ * small disks (simulate-space.ts). `link` simulates one HTTP/2 connection on a drawn link.
  */
-export type SimulationName = "store" | "rollout" | "raft" | "state" | "space";
+export type SimulationName = "store" | "rollout" | "raft" | "state" | "space" | "link";
 
 export interface Edit {
   /** Text to find in the compiled JavaScript, which has no types. Must occur exactly once. */

@@ -72,6 +72,8 @@ const LAST_KEY = "last";
 /** A healthy store delivers a write to all watches much faster. */
 const SHOWN_WITHIN_MS = 10_000;
 const LAST_RETRY_MS = 200;
+/** With a data set, the index has pages of real size. Longer keys would make one page larger than its small cache. */
+const DATA_SET_KEY_BYTES_MAX = 300;
 
 export class Traffic implements TrafficSurges {
   readonly profile: TrafficProfile;
@@ -87,7 +89,10 @@ export class Traffic implements TrafficSurges {
 
   constructor(surroundings: TrafficDependencies, options: TrafficOptions = {}) {
     const { profile, rhythm, conditions, isPatient = false } = options;
-    this.profile = profile ?? chooseProfile(surroundings.chance("traffic profile"));
+    this.profile = profile ?? {
+      ...chooseProfile(surroundings.chance("traffic profile")),
+      ...(conditions && { longKeyBytes: DATA_SET_KEY_BYTES_MAX }),
+    };
     const { clock } = surroundings;
     this.recorder = new HistoryRecorder({ nowMs: () => clock.monotonicMs() });
     this.#run = new TrafficRun(surroundings, this.recorder, rhythm);
