@@ -29,6 +29,9 @@ const ROWS = [
   ["  peak of its anonymous part", "MiB", ({ load }) => load.peak.anonymousMiB],
   ["p99 of cached gets on the idle member", "ms", ({ load }) => load.alone.idleP99Ms],
   ...singleLoadRows("gets", "random gets alone"),
+  ...costRows("gets", "get"),
+  ["paged lists alone", "keys/s", ({ load }) => load.alone.lists?.keysPerSecond],
+  ...costRows("lists", "key"),
   ...singleLoadRows("puts", "overwrites alone"),
   ...loadRows("gets", "mixed: random gets"),
   ...loadRows("puts", "mixed: overwrites"),
@@ -68,6 +71,15 @@ function singleLoadRows(kind, title) {
     ["  p99", "ms", ({ load }) => load.alone[kind].p99Ms],
     ["  CPU time of the busiest thread", "µs", ({ load }) => load.alone[kind].threadMicros],
     ["  p99 of cached gets meanwhile", "ms", ({ load }) => load.alone[kind].cachedP99Ms],
+  ];
+}
+
+/** Records of earlier releases lack these figures. @param {"gets" | "lists"} kind @param {string} unit @returns {Row[]} */
+function costRows(kind, unit) {
+  return [
+    [`  CPU time of all threads per ${unit}`, "µs", ({ load }) => load.alone[kind]?.cpuMicros],
+    [`  read by system calls per ${unit}`, "bytes", ({ load }) => load.alone[kind]?.readBytes],
+    [`  read from the disk per ${unit}`, "bytes", ({ load }) => load.alone[kind]?.diskBytes],
   ];
 }
 

@@ -108,13 +108,15 @@ export class SizedMember {
   /**
    * Starts the member, runs the single loads and the mixed one, and stops it.
    * @param {number} seconds
-   * @param {number | undefined} memoryMiB limit after the start
+   * @param {number | undefined} memoryMiB etcd gets this limit after its start
    */
   async runLoad(seconds, memoryMiB) {
     if (memoryMiB !== undefined) {
       dropFromFileCache(this.#member.folder);
       this.#limit = new MemoryLimit(memoryMiB);
       this.#cluster.launcher = this.#limit.launcher;
+      // Sagong sizes its caches at its start.
+      if (this.#cluster.kind !== "etcd") this.#limit.enforce();
     }
     await this.#start();
     const afterStart = this.#memory();
@@ -122,6 +124,7 @@ export class SizedMember {
     const { result, peak } = await this.#withPeakMemory(async (client) => {
       const requests = {
         get: () => this.#requests.get(client),
+        list: () => this.#requests.list(client),
         overwrite: () => this.#requests.overwrite(client),
         cachedKey: this.#space.key(0).toString(),
       };
