@@ -107,6 +107,8 @@ export class RangeCursor {
   readonly #generation: number;
   #stepKeys = 0;
   #stepBytes = 0;
+  /** Whether the disk counted as slow when the step began, so that the step has had a dry run. */
+  #wasSlow = false;
 
   /** The pairs go to `writer`, as fields with the tag `tag`. */
   constructor(
@@ -154,6 +156,7 @@ export class RangeCursor {
    */
   step(): boolean {
     this.#stepKeys = this.#stepBytes = 0;
+    this.#wasSlow = this.#store.reads.isSlow;
     try {
       this.#checkAfterSnapshot();
       if (this.#next !== undefined) this.#visit(this.#next);
@@ -250,6 +253,7 @@ export class RangeCursor {
 
   /** Counts one more key for this step. Returns false if the step has no room for it. */
   #tryCountKey(): boolean {
+    if (!this.#wasSlow && this.#store.reads.isSlow) return false;
     return this.#stepKeys++ < STEP_KEYS && this.#stepBytes < STEP_BYTES;
   }
 
@@ -305,7 +309,8 @@ export class RangeCursor {
       case SortTarget.MOD:
         return entry.main;
       case SortTarget.VALUE:
-        return KeyValue.decode(this.#bytesAt(entry)).value;
+        // A view would keep its whole block in memory.
+        return new Uint8Array(KeyValue.decode(this.#bytesAt(entry)).value);
       default:
         return this.#count; // Keys are visited in their order.
     }
@@ -346,7 +351,7 @@ export class RangeCursor {
     const { log } = this.#store;
     const before = log.readBytes;
     const bytes = log.bytesAt(entry, "range");
-    // A block that is not in memory counts as a whole, because its read may wait for the disk.
+    // A read counts with its whole cost, because it may wait for the disk.
     this.#stepBytes += Math.max(bytes.length, log.readBytes - before);
     return bytes;
   }

@@ -7,7 +7,7 @@
  * them. A list of dead versions may be as short, but its key differs. A reference has no checksum.
  * The checksum of a block covers its key, so a wrong reference does not lead to a valid block.
  */
-import { SPACE_BLOCK } from "../mvcc/backend.js";
+import { type FileSpan, SPACE_BLOCK } from "../mvcc/backend.js";
 import { BLOCK_KEY_BYTES, KIND_BLOCK } from "../mvcc/revision.js";
 import { setU32, readU32 } from "../mvcc/version-block.js";
 
@@ -42,6 +42,14 @@ export function referenceIn(
 ): BlockReference | undefined {
   if (value?.length !== REFERENCE_BYTES || !isBlockKey(key)) return undefined;
   return { file: readU32(value, 0), offset: readU32(value, 4), length: readU32(value, 8) };
+}
+
+/** Returns the place of a part of the block. The part ends with the block at the latest. */
+export function narrowReference(reference: BlockReference, span?: FileSpan): BlockReference {
+  if (!span) return reference;
+  const { file, offset, length } = reference;
+  const start = Math.min(span.offset, length);
+  return { file, offset: offset + start, length: Math.min(span.length, length - start) };
 }
 
 export function isSameReference(a: BlockReference, b: BlockReference): boolean {

@@ -18,21 +18,24 @@
  */
 import { totalByteLength } from "@sagong/base";
 import {
+  type FileSpan,
   INDEX_RECORD_KEY,
   type Pair,
+  partOf,
   SPACE_BLOCK,
   SPACE_DIRECTORY_PAGE,
   SPACE_DIRECTORY_SUMMARY,
   SPACE_INDEX_FILE,
 } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import { SMALL_BYTES } from "../mvcc/version-log.js";
+import { SMALL_BYTES } from "../mvcc/unfinished-block.js";
 import { type BlockFiles, READ_BYTES_MAX } from "./block-files.js";
 import {
   type BlockReference,
   encodeReference,
   isBlockKey,
   isSameReference,
+  narrowReference,
   referenceIn,
 } from "./block-reference.js";
 import type { Database, DatabaseIterator, Databases, KeyBounds } from "./databases.js";
@@ -40,6 +43,7 @@ import type { DiskBudget } from "./disk-budget.js";
 import type { DiskIndexFiles } from "./disk-index-files.js";
 import { LiveBytes } from "./live-bytes.js";
 import type { Write } from "./pending-batch.js";
+import { ReferenceMap } from "./reference-map.js";
 import { StagedWrites } from "./staged-writes.js";
 
 export interface DatabaseLocation {
@@ -98,6 +102,10 @@ export class DatabaseFolder {
   readonly #live = new LiveBytes();
   /** The references from before the first write that are not counted yet. Until then, no file is dead. */
   #uncounted: DatabaseIterator | undefined;
+  /** The references that are staged, written or counted. With them, no block needs a read of LevelDB. */
+  readonly #references = new ReferenceMap();
+  /** The blocks that have changed during the count, which still sees their old references. */
+  readonly #changedUncounted = new Set<string>();
   #hasWritten = false;
   /** Size of the derived pairs in LevelDB's log. */
   #derivedLogBytes = 0;
@@ -130,12 +138,15 @@ export class DatabaseFolder {
     const iterator = this.#uncounted;
     if (!iterator) return true;
     const pairs = await iterator.nextv(SCAN_PAIRS);
-    for (const pair of pairs) {
-      const reference = referenceIn(...pair);
-      if (reference) this.#live.keep(reference);
+    for (const [key, value] of pairs) {
+      const reference = referenceIn(key, value);
+      if (!reference) continue;
+      this.#live.keep(reference);
+      if (!this.#changedUncounted.has(toBinaryString(key))) this.#references.set(key, reference);
     }
     if (pairs.length > 0) return false;
     this.#uncounted = undefined;
+    this.#changedUncounted.clear();
     await iterator.close();
     return true;
   }
@@ -148,26 +159,29 @@ export class DatabaseFolder {
   // ── Reading ──────────────────────────────────────────────────────────────────────────────────
 
   /** `name` is the key as text. */
-  get(name: string, key: Uint8Array): Uint8Array | undefined {
+  get(name: string, key: Uint8Array, span?: FileSpan): Uint8Array | undefined {
+    const known = this.#references.get(key);
+    if (known) return this.#files.readSync(narrowReference(known, span));
     const value = this.#valueOf(name, key);
     const reference = referenceIn(key, value);
-    return reference ? this.#files.readSync(reference) : value;
+    return reference ? this.#files.readSync(narrowReference(reference, span)) : partOf(value, span);
   }
 
-  /**
-   * Like `get`, on another thread. The reference to a large block is still read on this thread.
-   * References are so small that the kernel's cache keeps them.
-   */
-  async fetch(name: string, key: Uint8Array, length: number): Promise<Uint8Array | undefined> {
-    if (this.#isLarge(key, { length }) || this.#staged.find(name)) {
-      const value = this.#valueOf(name, key);
-      const reference = referenceIn(key, value);
-      return reference ? await this.#files.fetch(reference) : value;
-    }
+  /** Like `get`, on another thread. */
+  async fetch(name: string, key: Uint8Array, span?: FileSpan): Promise<Uint8Array | undefined> {
+    const known = this.#references.get(key);
+    if (known) return await this.#files.fetch(narrowReference(known, span));
+    const staged = this.#staged.find(name);
+    if (staged) return partOf(staged.value, span);
     // classic-level's `get` would hold a snapshot while it waits (level-versions.ts).
     for await (const [pair] of this.scan({ gte: key, lt: Uint8Array.of(...key, 0) }))
-      return pair?.[1];
+      return partOf(pair?.[1], span);
     return undefined;
+  }
+
+  #referenceOf(name: string, key: Uint8Array): BlockReference | undefined {
+    const known = this.#references.get(key);
+    return known || !this.#uncounted ? known : referenceIn(key, this.#valueOf(name, key));
   }
 
   /** The value that LevelDB holds or will hold after the next `write`. */
@@ -279,7 +293,7 @@ export class DatabaseFolder {
     const nextReference = (): Uint8Array => encodeReference(references[next++] as BlockReference);
     for (const { key, from } of moves) {
       const value = nextReference();
-      const present = referenceIn(key, this.#valueOf(toBinaryString(key), key));
+      const present = this.#referenceOf(toBinaryString(key), key);
       if (present && isSameReference(present, from)) this.#set({ key, value });
     }
     for (const write of writes) {
@@ -296,17 +310,20 @@ export class DatabaseFolder {
   #set(write: Write): void {
     const { key, value } = write;
     const name = toBinaryString(key);
-    if (isBlockKey(key)) this.#updateLiveBytes(name, write);
+    if (isBlockKey(key)) this.#updateReference(name, write);
     const isRecord = name === INDEX_RECORD_NAME;
     if (isRecord) this.#withheld = this.indexFiles.isIncomplete ? { key, value } : undefined;
     this.#staged.set(name, { key, value: isRecord && this.#withheld ? undefined : value });
   }
 
-  #updateLiveBytes(name: string, { key, value }: Write): void {
-    const before = referenceIn(key, this.#valueOf(name, key));
+  #updateReference(name: string, { key, value }: Write): void {
+    const before = this.#referenceOf(name, key);
     const after = referenceIn(key, value);
     if (before) this.#live.drop(before);
     if (after) this.#live.keep(after);
+    if (after) this.#references.set(key, after);
+    else this.#references.delete(key);
+    if (before && this.#uncounted) this.#changedUncounted.add(name);
   }
 
   /** Writes the staged pairs to LevelDB. With `sync`, everything staged so far is on disk afterwards. */

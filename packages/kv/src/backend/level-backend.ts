@@ -26,7 +26,9 @@ import {
   APPLIED_MARK_KEY,
   GROUP_KEY,
   type DeferredWriter,
+  type FileSpan,
   type IndexFiles,
+  partOf,
 } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
@@ -156,23 +158,23 @@ export class LevelBackend implements StateMedium {
   }
 
   /** Throws `BackendError` if the database cannot be read. */
-  get(key: Uint8Array): Uint8Array | undefined {
+  get(key: Uint8Array, span?: FileSpan): Uint8Array | undefined {
     const name = toBinaryString(key);
     const write = this.#findPending(name);
-    if (write) return write.value;
+    if (write) return partOf(write.value, span);
     try {
-      return this.#folder.get(name, key);
+      return this.#folder.get(name, key, span);
     } catch (error) {
       throw this.#readError(error);
     }
   }
 
-  async fetch(key: Uint8Array, length = 0): Promise<Uint8Array | undefined> {
+  async fetch(key: Uint8Array, span?: FileSpan): Promise<Uint8Array | undefined> {
     const name = toBinaryString(key);
     const write = this.#findPending(name);
-    if (write) return write.value;
+    if (write) return partOf(write.value, span);
     try {
-      return await this.#folder.fetch(name, key, length);
+      return await this.#folder.fetch(name, key, span);
     } catch (error) {
       throw this.#readError(error);
     }

@@ -1,6 +1,6 @@
 /** An in-memory backend for tests of the layers above. It can also show the content that a crash would leave. */
 import { compareText } from "@sagong/base";
-import type { Backend, DeferredWriter } from "../mvcc/backend.js";
+import { type Backend, type DeferredWriter, type FileSpan, partOf } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 import { MemoryIndexFiles } from "./memory-index-files.js";
 
@@ -20,12 +20,12 @@ export class MemoryBackend implements Backend {
    */
   isGathering = false;
 
-  get(key: Uint8Array): Uint8Array | undefined {
-    return this.#values.get(toBinaryString(key));
+  get(key: Uint8Array, span?: FileSpan): Uint8Array | undefined {
+    return partOf(this.#values.get(toBinaryString(key)), span);
   }
 
-  async fetch(key: Uint8Array): Promise<Uint8Array | undefined> {
-    return this.get(key);
+  async fetch(key: Uint8Array, span?: FileSpan): Promise<Uint8Array | undefined> {
+    return this.get(key, span);
   }
 
   put(key: Uint8Array, value: Uint8Array): void {

@@ -4,7 +4,13 @@
  */
 import { compareBytes, compareText, errorText } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
-import { APPLIED_MARK_KEY, GROUP_KEY, type DeferredWriter } from "../mvcc/backend.js";
+import {
+  APPLIED_MARK_KEY,
+  GROUP_KEY,
+  type DeferredWriter,
+  type FileSpan,
+  partOf,
+} from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 import { takeFileParts, toFileParts } from "./index-file-parts.js";
 import { MemoryIndexFiles } from "./memory-index-files.js";
@@ -20,12 +26,12 @@ export class MemoryMedium implements StateMedium {
   indexFiles: MemoryIndexFiles = new MemoryIndexFiles();
   #late: DeferredWriter | undefined;
 
-  get(key: Uint8Array): Uint8Array | undefined {
-    return this.#values.get(toBinaryString(key));
+  get(key: Uint8Array, span?: FileSpan): Uint8Array | undefined {
+    return partOf(this.#values.get(toBinaryString(key)), span);
   }
 
-  async fetch(key: Uint8Array): Promise<Uint8Array | undefined> {
-    return this.get(key);
+  async fetch(key: Uint8Array, span?: FileSpan): Promise<Uint8Array | undefined> {
+    return this.get(key, span);
   }
 
   put(key: Uint8Array, value: Uint8Array): void {

@@ -10,6 +10,7 @@ import { type Clock, errorText, ETCD_API_VERSION, type Logger } from "@sagong/ba
 import {
   heapLimitBytes,
   loadNativeCrc32c,
+  memoryLimitBytes,
   registerFileMetrics,
   registerProcessMetrics,
 } from "@sagong/base/real";
@@ -26,6 +27,7 @@ import type { EtcdSource } from "../follow/etcd-source.js";
 import { registerEventLoopLag } from "../http/event-loop-lag.js";
 import type { AcceptSocket } from "../http/gateway-socket.js";
 import { registerNetworkMetrics } from "../http/network-metrics.js";
+import { limitsForMemory } from "../mvcc/store-limits.js";
 import { WorkerJobThread } from "../state/worker-job-thread.js";
 import { openTls } from "../tls/open-tls.js";
 import { type RunningMember, startMember } from "./member.js";
@@ -43,6 +45,8 @@ export interface StoreDependencies {
   readonly disk?: MemberDisk;
   /** The part of V8's heap that this member may use. Default: all of it. */
   readonly heapBytes?: number;
+  /** The memory that this member may use, which limits its caches. Default: the same share as of the heap. */
+  readonly memoryBytes?: number;
   /**
    * Allows browsers to use the JSON gateway over WebSockets. The store has no WebSocket library of
    * its own.
@@ -101,6 +105,7 @@ class Store implements RunningStore {
   readonly #randomSeed: number;
   readonly #disk: MemberDisk;
   readonly #heapBytes: number;
+  readonly #memoryBytes: number;
   readonly #signal: AbortSignal | undefined;
   readonly #acceptWebsocket: AcceptSocket | undefined;
   readonly #fatalListeners = new Set<(error: unknown) => void>();
@@ -130,6 +135,9 @@ class Store implements RunningStore {
     this.#randomSeed = randomSeed;
     this.#disk = disk;
     this.#heapBytes = dependencies.heapBytes ?? heapLimitBytes();
+    this.#memoryBytes =
+      dependencies.memoryBytes ??
+      memoryLimitBytes() * Math.min(1, this.#heapBytes / heapLimitBytes());
     this.#signal = dependencies.signal;
   }
 
@@ -188,6 +196,7 @@ class Store implements RunningStore {
       logger,
       randomSeed: this.#randomSeed,
       heapBytes: this.#heapBytes,
+      storeLimits: limitsForMemory(this.#memoryBytes, this.#heapBytes),
       jobThread: this.#jobThread,
       jwtKeys,
       source: this.#source,

@@ -4,12 +4,10 @@
  * implementations in memory and on LevelDB (src/backend), which share one test suite.
  */
 export interface Backend {
-  get(key: Uint8Array): Uint8Array | undefined;
-  /**
-   * Like `get`, on another thread. Later writes do not affect the result. `length` is the expected
-   * size of a block, which tells where it is stored.
-   */
-  fetch(key: Uint8Array, length?: number): Promise<Uint8Array | undefined>;
+  /** With `span`, returns a copy of that part of the value. It is shorter if the value ends earlier. */
+  get(key: Uint8Array, span?: FileSpan): Uint8Array | undefined;
+  /** Like `get`, on another thread. Later writes do not affect the result. */
+  fetch(key: Uint8Array, span?: FileSpan): Promise<Uint8Array | undefined>;
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
   /** Ends the batch: either all writes since the last commit reach the disk or none of them. */
@@ -102,6 +100,12 @@ export const APPLIED_MARK_KEY: Uint8Array = Uint8Array.of(SPACE_META, 0x61);
  * never exists.
  */
 export const GROUP_KEY: Uint8Array = Uint8Array.of(SPACE_MEMBER, 0, 0, 0, 0, 0, 0, 0, 0);
+
+/** Returns the result of `Backend.get` for a value in memory. */
+export function partOf(value: Uint8Array | undefined, span?: FileSpan): Uint8Array | undefined {
+  if (!value || !span) return value;
+  return new Uint8Array(value.subarray(span.offset, span.offset + span.length));
+}
 
 export function leaseKey(id: bigint): Uint8Array {
   const key = new Uint8Array(9);

@@ -20,9 +20,9 @@ import { deadListChecksum, encodeDeadList, mergeRevisions, type Revisions } from
 import type { BlockEntry } from "./directory-page.js";
 import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
 import type { StorePhase } from "./store-phase.js";
-import { BLOCK_BYTES } from "./unfinished-block.js";
+import { BLOCK_BYTES, SMALL_BYTES } from "./unfinished-block.js";
 import type { VersionBlock } from "./version-block.js";
-import { entryOf, SMALL_BYTES, type VersionLog } from "./version-log.js";
+import { entryOf, type VersionLog } from "./version-log.js";
 
 /** Number of small blocks that makes a sweep worthwhile. */
 const SMALL_BLOCKS_MIN = 64;

@@ -47,6 +47,8 @@ export class BlockDirectory {
   readonly #cache: PageCache<Summary, CachedItem & { readonly page: DirectoryPage }>;
   /** Pages that the database has not received yet. Undefined stands for a removed page. */
   readonly #changed = new Map<Summary, DirectoryPage | undefined>();
+  /** The last page stays in memory, because each write needs it and cannot read ahead. */
+  #last: { readonly summary: Summary; readonly page: DirectoryPage } | undefined;
   #bytes = 0;
   #size = 0;
   #sum = 0;
@@ -107,6 +109,13 @@ export class BlockDirectory {
 
   before({ first: { main, sub } }: BlockEntry): BlockEntry | undefined {
     return this.find(sub > 0 ? { main, sub: sub - 1 } : { main: main - 1, sub: Infinity });
+  }
+
+  /** Sets `tableAt` of a block, for as long as its page is in memory. Reads nothing. */
+  setTableAt({ first, checksum }: Pick<BlockEntry, "first" | "checksum">, tableAt: number): void {
+    const page = this.#pageInMemory(this.#summaryAt(this.#indexFor(first)));
+    const row = (page?.countUpTo(first) ?? 0) - 1;
+    if (page && row >= 0 && page.at(row).checksum === checksum) page.tables[row] = tableAt;
   }
 
   // ── Writing ──────────────────────────────────────────────────────────────────────────────────
@@ -183,6 +192,7 @@ export class BlockDirectory {
     summary.blocks = count;
     summary.blockBytes = blockBytes;
     this.#cache.delete(summary);
+    if (this.#last?.summary === summary) this.#last = undefined;
     this.#changed.set(summary, page);
   }
 
@@ -206,11 +216,16 @@ export class BlockDirectory {
   #pageAt(index: number): DirectoryPage {
     const summary = this.#summaryAt(index);
     if (summary.blocks === 0) return EMPTY_PAGE;
-    const known = this.#cache.get(summary)?.page ?? this.#changed.get(summary);
+    const known = this.#pageInMemory(summary);
     if (known) return known;
     const page = this.#read(summary);
     this.#keep(summary, page);
     return page;
+  }
+
+  #pageInMemory(summary: Summary): DirectoryPage | undefined {
+    const page = this.#cache.get(summary)?.page ?? this.#changed.get(summary);
+    return page ?? (this.#last?.summary === summary ? this.#last.page : undefined);
   }
 
   #read({ start, checksum, blocks }: Summary): DirectoryPage {
@@ -228,7 +243,9 @@ export class BlockDirectory {
   }
 
   #keep(summary: Summary, page: DirectoryPage): void {
-    this.#cache.set(summary, { page, cachedBytes: page.bytes.length, isUsed: false });
+    const cachedBytes = page.bytes.length + page.tables.byteLength;
+    this.#cache.set(summary, { page, cachedBytes, isUsed: false });
+    if (summary === this.#summaries.at(-1)) this.#last = { summary, page };
   }
 }
 

@@ -19,6 +19,8 @@ export interface BlockEntry {
   readonly listChecksum: number;
   /** False if every version creates a key. A compaction need not read such a block. */
   readonly supersedes: boolean;
+  /** The position of the block's table in the `TableCache`. It is not stored. */
+  readonly tableAt?: number | undefined;
 }
 
 export const ROW_BYTES = 36;
@@ -26,11 +28,14 @@ export const ROW_BYTES = 36;
 export class DirectoryPage {
   readonly bytes: Uint8Array;
   readonly count: number;
+  /** `tableAt` for each row, or 0. */
+  readonly tables: Float64Array;
   readonly #view: DataView;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, tables?: Float64Array) {
     this.bytes = bytes;
     this.count = bytes.length / ROW_BYTES;
+    this.tables = tables ?? new Float64Array(this.count);
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
@@ -57,6 +62,7 @@ export class DirectoryPage {
       checksum: this.#numberAt(row, 4),
       listChecksum: this.#numberAt(row, 5),
       supersedes: this.#numberAt(row, 6) === 1,
+      tableAt: this.tables[row] || undefined,
     };
   }
 
@@ -68,7 +74,8 @@ export class DirectoryPage {
   }
 
   slice(from: number, to: number = this.count): DirectoryPage {
-    return new DirectoryPage(this.bytes.subarray(from * ROW_BYTES, to * ROW_BYTES));
+    const bytes = this.bytes.subarray(from * ROW_BYTES, to * ROW_BYTES);
+    return new DirectoryPage(bytes, this.tables.subarray(from, to));
   }
 
   #numberAt(row: number, field: number): number {
@@ -95,15 +102,17 @@ export function pageOf(entries: readonly BlockEntry[]): DirectoryPage {
       view.setUint32(row * ROW_BYTES + 8 + 4 * i, number, true);
     }
   }
-  return new DirectoryPage(bytes);
+  return new DirectoryPage(bytes, new Float64Array(entries.map(({ tableAt = 0 }) => tableAt)));
 }
 
 export function joinPages(pages: readonly DirectoryPage[]): DirectoryPage {
   const bytes = new Uint8Array(pages.reduce((sum, page) => sum + page.bytes.length, 0));
-  let at = 0;
+  const joined = new DirectoryPage(bytes);
+  let row = 0;
   for (const page of pages) {
-    bytes.set(page.bytes, at);
-    at += page.bytes.length;
+    bytes.set(page.bytes, row * ROW_BYTES);
+    joined.tables.set(page.tables, row);
+    row += page.count;
   }
-  return new DirectoryPage(bytes);
+  return joined;
 }

@@ -91,6 +91,11 @@ export class DiskReads {
     return this.#queue.stalledMs;
   }
 
+  /** Whether a piece has been fetched, and not taken yet. */
+  has(piece: Piece): boolean {
+    return !this.#fetched.isEmpty && this.#fetched.get(piece.id) !== undefined;
+  }
+
   /** Returns a piece that the caller will cache, or will not need again. */
   take<Content>(piece: Piece<Content>): Content {
     const content = this.peek(piece);

@@ -34,9 +34,10 @@ import {
 } from "./revision.js";
 import type { StoreLimits } from "./store-limits.js";
 import { StoredData } from "./stored-data.js";
+import { SMALL_BYTES } from "./unfinished-block.js";
 import { SingleVersion, VersionBlock } from "./version-block.js";
 import { VersionHead } from "./version-bytes.js";
-import { entryOf, SMALL_BYTES } from "./version-log.js";
+import { entryOf } from "./version-log.js";
 
 /** The key spaces that `prepare` needs, in the order in which it needs them. */
 export const PREPARED_SPACES: readonly number[] = [

@@ -1,5 +1,5 @@
 /**
- * A cache of fixed size for data that can be read again. Items wait in a queue. An item that was
+ * A cache of limited size for data that can be read again. Items wait in a queue. An item that was
  * used since it joined the queue gets a second turn.
  */
 
@@ -13,7 +13,7 @@ export interface CachedItem {
 
 export class PageCache<Key, Item extends CachedItem> {
   readonly #items = new Map<Key, Item>();
-  readonly #bytesMax: number;
+  #bytesMax: number;
   #bytes = 0;
   /** The head of the queue. A new iterator would have to skip all removed entries each time. */
   #head: Iterator<[Key, Item], undefined> | undefined;
@@ -24,6 +24,15 @@ export class PageCache<Key, Item extends CachedItem> {
 
   get isEmpty(): boolean {
     return this.#items.size === 0;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Takes effect at the next `set`. */
+  resize(bytesMax: number): void {
+    this.#bytesMax = bytesMax;
   }
 
   get(key: Key): Item | undefined {

@@ -52,15 +52,24 @@ export const AFTER_ALL: Revision = endOf(Infinity);
 
 /** Accepts all kinds of keys. */
 export function revisionOfKey(key: Uint8Array): Revision {
-  const view = new DataView(key.buffer, key.byteOffset, key.byteLength);
-  return { main: view.getUint32(1) * TWO_32 + view.getUint32(5), sub: view.getUint32(9) };
+  return { main: getBigEndian(key, 1) * TWO_32 + getBigEndian(key, 5), sub: getBigEndian(key, 9) };
 }
 
 function writeRevision(key: Uint8Array, space: number, { main, sub }: Revision): Uint8Array {
-  const view = new DataView(key.buffer);
   key[0] = space;
-  view.setUint32(1, Math.floor(main / TWO_32));
-  view.setUint32(5, main % TWO_32);
-  view.setUint32(9, sub);
+  setBigEndian(key, 1, Math.floor(main / TWO_32));
+  setBigEndian(key, 5, main % TWO_32);
+  setBigEndian(key, 9, sub);
   return key;
+}
+
+/** A `DataView` would be slow: V8 must first move the bytes of a short array out of the heap. */
+function setBigEndian(key: Uint8Array, at: number, value: number): void {
+  for (let i = 0; i < 4; i++) key[at + i] = value >>> (24 - 8 * i);
+}
+
+function getBigEndian(key: Uint8Array, at: number): number {
+  let value = 0;
+  for (let i = 0; i < 4; i++) value = value * 256 + (key[at + i] as number); // The key has a revision.
+  return value;
 }

@@ -2,10 +2,11 @@
 import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
 import type { BlockEntry } from "./directory-page.js";
 import { type JobThread, runWithoutFiles } from "./job-host.js";
-import { BEFORE_ALL } from "./revision.js";
+import { BEFORE_ALL, type Revision } from "./revision.js";
 import { RunningJob } from "./running-job.js";
 import { END_OF_TURN, runAll, type Steps, type Wait } from "./steps.js";
 import type { StoredData } from "./stored-data.js";
+import type { VersionLog } from "./version-log.js";
 
 interface ScrubOptions {
   readonly lastRevision: number;
@@ -31,25 +32,23 @@ export function* scrub(data: StoredData, options: ScrubOptions): Steps<void, Wai
 }
 
 function* scrubBlocks({ log }: StoredData, options: ScrubOptions): Steps<void, Wait> {
-  const { lastRevision, stepBytes, thread } = options;
+  const { stepBytes, thread } = options;
   const describe = (entry: BlockEntry): Omit<BlockToCheck, "bytes"> => ({
     first: entry.first,
     dead: log.deadRevisionsOf(entry),
   });
   for (let last = BEFORE_ALL; ;) {
-    const entries: BlockEntry[] = [];
-    let bytes = 0;
-    while (bytes < stepBytes) {
-      const entry = log.directory.after(last);
-      if (!entry || entry.first.main > lastRevision) break;
-      entries.push(entry);
-      bytes += entry.bytes;
-      last = entry.first;
-    }
-    if (entries.length === 0) return;
+    const fetched = log.reads.readAhead(() => {
+      for (const entry of listEntries(log, last, options)) log.wantDeadList(entry);
+    });
+    if (fetched) yield fetched;
+    const entries = listEntries(log, last, options);
+    const lastEntry = entries.at(-1);
+    if (!lastEntry) return;
+    last = lastEntry.first;
     if (!thread) {
       runAll(checkBlocks(entries.map((one) => ({ ...describe(one), bytes: log.read(one).bytes }))));
-      if (bytes >= stepBytes) yield END_OF_TURN;
+      if (entries.reduce((sum, { bytes }) => sum + bytes, 0) >= stepBytes) yield END_OF_TURN;
       continue;
     }
     const errors: unknown[] = [];
@@ -60,4 +59,20 @@ function* scrubBlocks({ log }: StoredData, options: ScrubOptions): Steps<void, W
       .catch((error: unknown) => errors.push(error));
     if (errors.length > 0) throw errors[0];
   }
+}
+
+/** Returns the blocks of one step. */
+function listEntries(
+  { directory }: VersionLog,
+  after: Revision,
+  { lastRevision, stepBytes }: ScrubOptions,
+): BlockEntry[] {
+  const entries: BlockEntry[] = [];
+  for (let bytes = 0; bytes < stepBytes;) {
+    const entry = directory.after(entries.at(-1)?.first ?? after);
+    if (!entry || entry.first.main > lastRevision) break;
+    entries.push(entry);
+    bytes += entry.bytes;
+  }
+  return entries;
 }

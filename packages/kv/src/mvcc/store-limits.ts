@@ -1,7 +1,12 @@
-/** The sizes of the store's caches and pages. Tests and the simulator make them tiny. */
+/**
+ * The sizes of the store's caches and pages. Tests and the simulator make them tiny. A cache holds only
+ * parts of the store, so a small store leaves it mostly empty.
+ */
 export interface StoreLimits {
   /** Maximum size of the blocks of versions in memory. */
   readonly heldBytesMax: number;
+  /** Maximum size of the tables of blocks in memory. */
+  readonly tableCacheBytes: number;
   /** Maximum size of the index's pages in memory. */
   readonly indexCacheBytes: number;
   readonly directoryCacheBytes: number;
@@ -29,9 +34,10 @@ export interface StoreLimits {
 const MIB = 1024 * 1024;
 
 export const STORE_LIMITS: StoreLimits = {
-  heldBytesMax: 48 * MIB,
-  indexCacheBytes: 64 * MIB,
-  directoryCacheBytes: 8 * MIB,
+  heldBytesMax: 256 * MIB,
+  tableCacheBytes: 2_048 * MIB,
+  indexCacheBytes: 512 * MIB,
+  directoryCacheBytes: 512 * MIB,
   fetchedBytesMax: 32 * MIB,
   blockedMsMax: 4,
   dryRunMsMax: 20,
@@ -43,3 +49,21 @@ export const STORE_LIMITS: StoreLimits = {
   directoryPageBlocks: 256,
   verifiedAtStartBytes: 32 * MIB,
 };
+
+/**
+ * Returns the limits of a member that may use this much memory, and this much of V8's heap. The caches
+ * leave more than half of the memory to requests and the kernel's cache.
+ */
+export function limitsForMemory(memoryBytes: number, heapBytes: number): StoreLimits {
+  const fit = (cache: keyof StoreLimits, bytes: number): number =>
+    Math.min(STORE_LIMITS[cache], Math.floor(bytes));
+  return {
+    ...STORE_LIMITS,
+    heldBytesMax: fit("heldBytesMax", memoryBytes / 16),
+    tableCacheBytes: fit("tableCacheBytes", memoryBytes / 8),
+    // Only this cache has much on the heap: the decoded branches.
+    indexCacheBytes: fit("indexCacheBytes", Math.min(memoryBytes / 8, heapBytes / 4)),
+    directoryCacheBytes: fit("directoryCacheBytes", memoryBytes / 32),
+    fetchedBytesMax: fit("fetchedBytesMax", memoryBytes / 16),
+  };
+}

@@ -55,7 +55,6 @@ export class StoredData implements DeferredWriter {
 
   /** Called when the store begins to serve this data. Until then, all reads block. */
   readThrough(reads: DiskReads): void {
-    this.log.reads = reads;
     this.log.directory.reads = reads;
     this.index.runSet.pages.reads = reads;
   }

@@ -17,10 +17,12 @@ import {
 import { type Version, versionBytesMax, writeVersion } from "./version-bytes.js";
 
 /**
- * A block is finished when its versions reach this size. The block is small enough to read for a
- * single version, and large enough for about fifty versions to share LevelDB's per-pair overhead.
+ * A block is finished when its versions reach this size. The block is small enough to rewrite
+ * after a compaction, and large enough for about fifty versions to share LevelDB's per-pair overhead.
  */
 export const BLOCK_BYTES: number = 16 * 1024;
+/** Smaller blocks are merged with their neighbours. */
+export const SMALL_BYTES: number = BLOCK_BYTES / 2;
 /**
  * Size of an arena. Arenas start smaller and double up to this size, so that a small store needs
  * little memory.

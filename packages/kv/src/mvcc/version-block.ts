@@ -5,9 +5,9 @@
  *     entry 0 | entry 1 | …         16 bytes each: main - first main | sub | end offset | CRC-32C
  *     count | CRC-32C               of all entries and the count, begun with the key's
  *
- * All numbers have 32 bits and are little-endian. Entries are sorted by revision, so a version is
- * found by binary search and can be read without reading the others. Each version has its own
- * checksum, so that a read only has to check what it reads.
+ * All numbers have 32 bits and are little-endian. The last two lines are the block's table. Entries
+ * are sorted by revision, so a version is found by binary search. Each version has its own checksum,
+ * so it can be read and verified without the others.
  *
  * B1 (main, sub) are strictly increasing.
  * B2 the block's key is the revision of its first version.
@@ -36,53 +36,26 @@ export interface VersionSource {
 export const ENTRY_BYTES = 16;
 export const TRAILER_BYTES = 8;
 
-export class VersionBlock implements VersionSource {
+/** The entries and the trailer of a block. They tell where each version is, and verify it. */
+export class BlockTable {
+  /** Ends with the table. */
   readonly bytes: Uint8Array;
   readonly count: number;
   readonly first: Revision;
   readonly #entries: number;
-  /** 1 for each version whose checksum was verified. Undefined if this process has written all versions. */
-  readonly #checked: Uint8Array | undefined;
 
-  private constructor(bytes: Uint8Array, first: Revision, isWritten: boolean) {
+  /** The table must have been verified, or written by this process. */
+  constructor(bytes: Uint8Array, first: Revision) {
     this.bytes = bytes;
     this.first = first;
     this.count = readU32(bytes, bytes.length - TRAILER_BYTES);
-    this.#entries = bytes.length - TRAILER_BYTES - ENTRY_BYTES * this.count;
-    this.#checked = isWritten ? undefined : new Uint8Array(this.count);
+    this.#entries = bytes.length - tableBytes(this.count);
   }
 
-  /** Creates a block from versions that were written by this process and have never been stored. */
-  static fromWritten(bytes: Uint8Array, first: Revision): VersionBlock {
-    return new VersionBlock(bytes, first, true);
-  }
-
-  /**
-   * Creates a block from versions that were copied with their checksums from other blocks. They may
-   * not have been verified.
-   */
-  static fromCopied(bytes: Uint8Array, first: Revision): VersionBlock {
-    return new VersionBlock(bytes, first, false);
-  }
-
-  /** Creates a block from bytes of the database. Throws `DamagedDatabaseError`. */
-  static read(bytes: Uint8Array, first: Revision): VersionBlock {
-    if (bytes.length < TRAILER_BYTES + ENTRY_BYTES) {
-      throw damageError(first, `it has ${bytes.length} bytes`);
-    }
-    // The count is checked first, because the constructor allocates a byte for each version.
-    const count = readU32(bytes, bytes.length - TRAILER_BYTES);
-    if (TRAILER_BYTES + ENTRY_BYTES * count > bytes.length) {
-      throw damageError(first, `it says that it holds ${count} versions`);
-    }
-    const block = new VersionBlock(bytes, first, false);
-    const actual = trailerChecksum(bytes, block.#entries, first);
-    if (block.checksum !== actual) throw damageError(first, checksumText(actual, block.checksum));
-    return block;
-  }
-
-  get byteLength(): number {
-    return this.bytes.length;
+  /** Creates a table from the end of a block in the database. Throws `DamagedDatabaseError`. */
+  static read(bytes: Uint8Array, first: Revision): BlockTable {
+    checkTable(bytes, first);
+    return new BlockTable(bytes, first);
   }
 
   /** Covers the whole content of the block and its key. */
@@ -127,6 +100,53 @@ export class VersionBlock implements VersionSource {
     return -1;
   }
 
+  checksumAt(position: number): number {
+    return readU32(this.bytes, this.#entries + ENTRY_BYTES * position + 12);
+  }
+
+  /** Throws `DamagedDatabaseError` if the bytes are not those of the version. */
+  checkVersion(position: number, version: Uint8Array): void {
+    const stored = this.checksumAt(position);
+    const actual = crc32c(version);
+    if (stored === actual) return;
+    const place = `revision ${this.mainAt(position)}.${this.subAt(position)}`;
+    throw damageError(this.first, `${place} has ${checksumText(actual, stored)}`);
+  }
+}
+
+export class VersionBlock extends BlockTable implements VersionSource {
+  /** 1 for each version whose checksum was verified. Undefined if this process has written all versions. */
+  readonly #checked: Uint8Array | undefined;
+
+  private constructor(bytes: Uint8Array, first: Revision, isWritten: boolean) {
+    super(bytes, first);
+    this.#checked = isWritten ? undefined : new Uint8Array(this.count);
+  }
+
+  /** Creates a block from versions that were written by this process and have never been stored. */
+  static fromWritten(bytes: Uint8Array, first: Revision): VersionBlock {
+    return new VersionBlock(bytes, first, true);
+  }
+
+  /**
+   * Creates a block from versions that were copied with their checksums from other blocks. They may
+   * not have been verified.
+   */
+  static fromCopied(bytes: Uint8Array, first: Revision): VersionBlock {
+    return new VersionBlock(bytes, first, false);
+  }
+
+  /** Creates a block from bytes of the database. Throws `DamagedDatabaseError`. */
+  static override read(bytes: Uint8Array, first: Revision): VersionBlock {
+    // The count is checked first, because the constructor allocates a byte for each version.
+    checkTable(bytes, first);
+    return new VersionBlock(bytes, first, false);
+  }
+
+  get byteLength(): number {
+    return this.bytes.length;
+  }
+
   at(position: number): Uint8Array {
     this.check(position);
     return this.uncheckedAt(position);
@@ -136,25 +156,16 @@ export class VersionBlock implements VersionSource {
     return this.bytes.subarray(this.startAt(position), this.endAt(position));
   }
 
-  checksumAt(position: number): number {
-    return readU32(this.bytes, this.#entries + ENTRY_BYTES * position + 12);
-  }
-
   /** Throws `DamagedDatabaseError` if the version is damaged. */
   check(position: number): void {
     const checked = this.#checked;
     if (checked === undefined || checked[position] === 1) return;
-    const stored = this.checksumAt(position);
-    const actual = crc32c(this.bytes, 0, this.startAt(position), this.endAt(position));
-    if (stored !== actual) {
-      const place = `revision ${this.mainAt(position)}.${this.subAt(position)}`;
-      throw damageError(this.first, `${place} has ${checksumText(actual, stored)}`);
-    }
+    this.checkVersion(position, this.uncheckedAt(position));
     checked[position] = 1;
   }
 }
 
-/** A pair of the old format: one version without a checksum. */
+/** A version that was read alone and verified, or a pair of the old format, which has no checksum. */
 export class SingleVersion implements VersionSource {
   readonly #bytes: Uint8Array;
   readonly #revision: Revision;
@@ -188,6 +199,21 @@ export class SingleVersion implements VersionSource {
   checksumAt(_position: number): number {
     return crc32c(this.#bytes);
   }
+}
+
+/** Returns the size of the table of a block with `count` versions. */
+export function tableBytes(count: number): number {
+  return ENTRY_BYTES * count + TRAILER_BYTES;
+}
+
+function checkTable(bytes: Uint8Array, first: Revision): void {
+  if (bytes.length < tableBytes(1)) throw damageError(first, `it has ${bytes.length} bytes`);
+  const count = readU32(bytes, bytes.length - TRAILER_BYTES);
+  const entries = bytes.length - tableBytes(count);
+  if (entries < 0) throw damageError(first, `it says that it holds ${count} versions`);
+  const stored = readU32(bytes, bytes.length - 4);
+  const actual = trailerChecksum(bytes, entries, first);
+  if (stored !== actual) throw damageError(first, checksumText(actual, stored));
 }
 
 /** The checksum of the entries and their count. It includes the key, so that a block under a wrong key is invalid. */

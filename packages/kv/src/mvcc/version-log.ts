@@ -1,8 +1,7 @@
 /**
  * All stored versions by revision, in blocks. New versions are added to an open block in memory.
  * When a batch is sent to the disk (which may combine several commits), the committed versions are
- * finished as blocks and handed over with it. Blocks that were read are held in memory up to a
- * limit.
+ * finished as blocks and handed over with it. block-reader.ts reads the stored blocks.
  *
  *     append ─▶ open block ──(16 KiB, or a batch leaves)──▶ block ─▶ database and directory
  *
@@ -10,22 +9,20 @@
  * V2 the directory lists exactly the blocks that were handed over. Later blocks are pending.
  */
 import type { Backend, DeferredWriter, WritePair } from "./backend.js";
-import { BlockCache, type BlockUse } from "./block-cache.js";
+import type { BlockUse } from "./block-cache.js";
 import { BlockCopier } from "./block-copier.js";
 import { BlockDirectory } from "./block-directory.js";
 import { BlockPiece, deadListPiece, missingValueError } from "./block-pieces.js";
+import { BlockReader } from "./block-reader.js";
 import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
 import type { Revisions } from "./dead-list.js";
 import type { BlockEntry } from "./directory-page.js";
-import { DiskReads } from "./disk-reads.js";
+import type { DiskReads } from "./disk-reads.js";
 import { blockKey, compareRevisions, type Revision } from "./revision.js";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
-import { BLOCK_BYTES, BlockArena, openBlockFor, UnfinishedBlock } from "./unfinished-block.js";
+import { BlockArena, openBlockFor, SMALL_BYTES, UnfinishedBlock } from "./unfinished-block.js";
 import type { VersionBlock, VersionSource } from "./version-block.js";
 import { type Version, versionBytesMax } from "./version-bytes.js";
-
-/** Smaller blocks are merged with their neighbours. */
-export const SMALL_BYTES: number = BLOCK_BYTES / 2;
 
 /** The position of a version. Its bytes can be read from `source` without another lookup. */
 export interface VersionLocation {
@@ -39,7 +36,6 @@ interface PendingBlock {
 }
 
 export class VersionLog implements DeferredWriter {
-  reads: DiskReads = new DiskReads();
   readonly directory: BlockDirectory;
   /** The check value of all blocks that were handed over to the database. */
   readonly check: BlockChecksumTotal = new BlockChecksumTotal();
@@ -47,7 +43,7 @@ export class VersionLog implements DeferredWriter {
   readonly #arena: BlockArena = new BlockArena();
   /** The arena for blocks of copied versions. The other arena may have an open block. */
   readonly copies: BlockArena = new BlockArena();
-  readonly #held: BlockCache;
+  readonly #reader: BlockReader;
   /** Blocks that were not handed over yet, in order. Only the last one may be open. */
   #pending: PendingBlock[] = [];
   /** Number of pending blocks with committed versions, and the number of committed versions in the last of them. */
@@ -57,14 +53,20 @@ export class VersionLog implements DeferredWriter {
   /** The first revisions of the small blocks that were written since the last merge. */
   smallBlocks: Revision[] = [];
 
-  /** Size of all blocks that were read from the database so far. */
-  readBytes = 0;
-
   /** The owner must make the log, or a writer around it, join the backend. */
   constructor(backend: Backend, limits: StoreLimits = STORE_LIMITS) {
     this.#backend = backend;
     this.directory = new BlockDirectory(backend, limits);
-    this.#held = new BlockCache(limits.heldBytesMax);
+    this.#reader = new BlockReader(backend, this.directory, limits);
+  }
+
+  get reads(): DiskReads {
+    return this.directory.reads;
+  }
+
+  /** The cost of all reads of blocks and their parts so far. */
+  get readBytes(): number {
+    return this.#reader.readBytes;
   }
 
   /** Size of all blocks, including the pending ones. */
@@ -190,31 +192,21 @@ export class VersionLog implements DeferredWriter {
 
   #storedAt(revision: Revision, use: BlockUse): VersionSource | undefined {
     const entry = this.directory.find(revision);
-    return entry && this.#load(entry, use);
-  }
-
-  /** Returns a block. If necessary, reads it and holds it in memory for a while. */
-  #load(entry: BlockEntry, use: BlockUse = "change"): VersionBlock {
-    const held = this.heldBlock(entry);
-    if (held) return held;
-    const block = this.read(entry);
-    this.#held.add(block, use);
-    return block;
+    return entry && this.#reader.loadVersion(entry, revision, use);
   }
 
   heldBlock(entry: BlockEntry): VersionBlock | undefined {
-    return this.#held.get(entry);
+    return this.#reader.cache.getBlock(entry);
   }
 
   /** Reads a block from the database. Throws `DamagedDatabaseError`. */
   read(entry: BlockEntry): VersionBlock {
-    this.readBytes += entry.bytes;
-    return this.reads.take(new BlockPiece(this.#backend, entry));
+    return this.#reader.readBlock(entry);
   }
 
   /** Like `read`, on another thread. */
   fetch(entry: BlockEntry): Promise<VersionBlock> {
-    return new BlockPiece(this.#backend, entry).fetch();
+    return this.#reader.fetchBlock(entry);
   }
 
   /** Returns the versions on a block's dead list. Throws `DamagedDatabaseError`. */
@@ -224,11 +216,11 @@ export class VersionLog implements DeferredWriter {
 
   /** Holds a block that the database has, or that was added to its batch. */
   hold(block: VersionBlock): void {
-    this.#held.add(block, "change");
+    this.#reader.hold(block);
   }
 
   release(entry: BlockEntry): void {
-    this.#held.delete(entry);
+    this.#reader.cache.deleteBlock(entry);
   }
 
   /**
@@ -251,7 +243,7 @@ export class VersionLog implements DeferredWriter {
     visit: (revision: Revision, place: VersionLocation) => boolean | void,
   ): void {
     const first = { main: from, sub };
-    for (const source of this.#blocksFrom(first, (entry) => this.#load(entry))) {
+    for (const source of this.#blocksFrom(first, (entry) => this.#reader.loadBlock(entry))) {
       for (let at = firstPositionFrom(source, first); at < source.count; at++) {
         const revision = source.revisionAt(at);
         if (revision.main > to) return;
@@ -276,10 +268,10 @@ export class VersionLog implements DeferredWriter {
 
   // ── Within a dry run (disk-reads.ts) ─────────────────────────────────────────────────────────
 
-  /** Asks for the block of a version. */
+  /** Asks for a version, or for its block. */
   want(revision: Revision): void {
     const entry = this.#pendingAt(revision) ? undefined : this.directory.find(revision);
-    if (entry) this.wantBlock(entry);
+    if (entry) this.#reader.wantVersion(entry, revision);
   }
 
   wantBlock(entry: BlockEntry): void {

@@ -3,6 +3,7 @@ import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Backend } from "../mvcc/backend.js";
+import { blockKey } from "../mvcc/revision.js";
 
 export interface BackendFixture {
   readonly backend: Backend;
@@ -49,6 +50,21 @@ export function backendSuite(name: string, create: () => Promise<BackendFixture>
       backend.delete(b);
       expect(backend.get(a)).toEqual(encodeUtf8("2"));
       expect(backend.get(b)).toBeUndefined();
+    });
+
+    test("get() and fetch() return a part of a block, before and after a commit", async ({
+      backend,
+    }) => {
+      const block = Uint8Array.from({ length: 10_000 }, (_, i) => i % 251);
+      backend.put(blockKey(2, 0), block);
+      for (const offset of [0, 5_000, 9_990, 10_001]) {
+        const span = { offset, length: 100 };
+        const expected = block.slice(offset, offset + 100);
+        expect(backend.get(blockKey(2, 0), span)).toEqual(expected);
+        expect(await backend.fetch(blockKey(2, 0), span)).toEqual(expected);
+        expect(backend.get(blockKey(3, 0), span)).toBeUndefined();
+        backend.commit();
+      }
     });
 
     test("stores an empty value", async ({ backend }) => {

@@ -4,6 +4,7 @@ import type { StoreLimits } from "../mvcc/store-limits.js";
 /** With these limits, a few dozen writes lead to runs, merges, deep trees and evicted pages. */
 export const TINY_LIMITS: StoreLimits = {
   heldBytesMax: 4_096,
+  tableCacheBytes: 4_096,
   indexCacheBytes: 4_096,
   directoryCacheBytes: 256,
   fetchedBytesMax: 65_536,
@@ -19,8 +20,10 @@ export const TINY_LIMITS: StoreLimits = {
 };
 
 export function randomLimits(random: Random): StoreLimits {
+  const heldBytesMax = randomBelow(random, 100_000);
   return {
-    heldBytesMax: randomBelow(random, 100_000),
+    heldBytesMax,
+    tableCacheBytes: heldBytesMax,
     indexCacheBytes: randomBelow(random, 100_000),
     directoryCacheBytes: randomBelow(random, 2_000),
     recentChangesMax: 1 + randomBelow(random, 100),

@@ -196,6 +196,22 @@ describe("KeyIndex", () => {
     expect(read).not.toHaveBeenCalled();
   });
 
+  it("reads only a leaf for a key if the cache can hold the branches", () => {
+    const sizes = { leafBytes: 2_000, branchChildren: 4, recentChangesMax: Infinity };
+    const both = new IndexAndModel({ ...TINY_LIMITS, ...sizes, indexCacheBytes: 80_000 });
+    const keys = Array.from({ length: 4_000 }, (_, i) => `${(i * 2_719) % 4_000}`.padEnd(50, "x"));
+    both.write(keys.map((key) => [key, 0n]));
+    both.reopen();
+    for (const key of keys) both.index.find(key);
+    const read = vi.spyOn(both.files, "read");
+    const counts = keys.slice(0, 300).map((key) => {
+      read.mockClear();
+      both.index.find(key);
+      return read.mock.calls.length;
+    });
+    expect(new Set(counts)).toEqual(new Set([0, 1]));
+  });
+
   it("reports a damaged byte anywhere in a run, and a file that is too short", () => {
     const both = new IndexAndModel({ ...TINY_LIMITS, leafBytes: 20 });
     both.write(SHORT_KEYS.slice(0, 16).map((key) => [key, 0n]));

@@ -1,6 +1,6 @@
 /**
  * All changes of all keys, sorted by key and revision. Recent changes are in memory. Older ones are
- * in runs on disk, which are read through a cache of fixed size (docs/design/storage.md).
+ * in runs on disk, which are read through a cache (docs/design/storage.md).
  *
  *     add ─▶ recent keys ──checkpoint──▶ new run ──merges──▶ larger runs
  *

@@ -1,4 +1,7 @@
-/** Reads the pages of runs, verifies their checksums, and keeps them in a cache of fixed size. */
+/**
+ * Reads the pages of runs, verifies their checksums, and caches them. A look-up needs a branch of every
+ * run, but only one leaf. So leaves get only the space that branches leave.
+ */
 import { crc32c } from "@sagong/base";
 import type { IndexFiles } from "../backend.js";
 import { DamagedDatabaseError } from "../damaged-database-error.js";
@@ -8,6 +11,7 @@ import { Branch, type PagePointer } from "./branch.js";
 
 /** Approximate memory of a cached page besides its bytes. */
 const PAGE_OVERHEAD_BYTES = 300;
+const BRANCHES_SHARE_MAX = 7 / 8;
 
 /** The cache's view of a page. The page itself hangs on its pointer. */
 class CachedPage implements CachedItem {
@@ -38,11 +42,15 @@ class CachedPage implements CachedItem {
 export class RunPages {
   reads: DiskReads = new DiskReads();
   readonly #files: IndexFiles;
-  readonly #cache: PageCache<PagePointer, CachedPage>;
+  readonly #cacheBytes: number;
+  readonly #branches: PageCache<PagePointer, CachedPage>;
+  readonly #leaves: PageCache<PagePointer, CachedPage>;
 
   constructor(files: IndexFiles, cacheBytes: number) {
     this.#files = files;
-    this.#cache = new PageCache(cacheBytes);
+    this.#cacheBytes = cacheBytes;
+    this.#branches = new PageCache(BRANCHES_SHARE_MAX * cacheBytes);
+    this.#leaves = new PageCache(cacheBytes);
   }
 
   branch(file: number, pointer: PagePointer): Branch {
@@ -50,7 +58,7 @@ export class RunPages {
     if (pointer.branch) return pointer.branch;
     const branch = new Branch(this.#take(file, pointer));
     pointer.branch = branch;
-    this.#cache.set(pointer, new CachedPage(file, pointer));
+    this.#branches.set(pointer, new CachedPage(file, pointer));
     return branch;
   }
 
@@ -59,7 +67,8 @@ export class RunPages {
     if (pointer.leaf) return pointer.leaf;
     const leaf = this.#take(file, pointer);
     pointer.leaf = leaf;
-    this.#cache.set(pointer, new CachedPage(file, pointer));
+    this.#leaves.resize(this.#cacheBytes - this.#branches.bytes);
+    this.#leaves.set(pointer, new CachedPage(file, pointer));
     return leaf;
   }
 
@@ -77,8 +86,10 @@ export class RunPages {
     });
   }
 
-  forget(file: number): void {
-    this.#cache.deleteWhere((page) => page.file === file);
+  forget(files: readonly number[]): void {
+    for (const cache of [this.#branches, this.#leaves]) {
+      cache.deleteWhere(({ file }) => files.includes(file));
+    }
   }
 }
 

@@ -147,10 +147,9 @@ export class RunSet {
     const from = this.#runs.findIndex((run) => inputs.includes(run));
     const merged = typeof job.result === "object" ? [this.#seal(job.result)] : [];
     this.#runs = this.#runs.toSpliced(from, inputs.length, ...merged);
-    for (const { file } of inputs) {
-      this.#files.remove(file);
-      this.#pages.forget(file);
-    }
+    const files = inputs.map(({ file }) => file);
+    for (const file of files) this.#files.remove(file);
+    this.#pages.forget(files);
     const dropped = countEntries(inputs) - countEntries(merged);
     this.#deadEntries = Math.max(0, this.#deadEntries - (obsolete ?? dropped));
     this.changes++;
