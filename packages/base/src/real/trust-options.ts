@@ -3,7 +3,7 @@
  * a chain that ends in a self-signed certificate, and so refuses an intermediate CA that is listed
  * alone. Node has the setting since 20.18. Earlier versions ignore it.
  */
-import type { SecureContext, SecureContextOptions, Server } from "node:tls";
+import type { SecureContextOptions, Server } from "node:tls";
 
 type Trust = Pick<SecureContextOptions, "ca" | "allowPartialTrustChain">;
 
@@ -17,7 +17,11 @@ export function trustOptions(ca: SecureContextOptions["ca"]): Trust {
  * server was created with `ca`, and after each `setSecureContext()`.
  */
 export function trustIntermediateCas(server: Server): void {
-  // Node has no public way to a server's context.
-  const { context } = Reflect.get(server, "_sharedCreds") as SecureContext;
-  (context as { setAllowPartialTrustChain?(): void }).setAllowPartialTrustChain?.();
+  // Node has no public way to a server's context. Without this one, only roots are trusted.
+  const shared = Reflect.get(server, "_sharedCreds") as PrivateContext | undefined;
+  shared?.context?.setAllowPartialTrustChain?.();
+}
+
+interface PrivateContext {
+  readonly context?: { setAllowPartialTrustChain?(): void };
 }
