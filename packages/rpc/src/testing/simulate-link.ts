@@ -33,8 +33,10 @@ const STREAM_BYTES = 32 * MIB;
 const GROWING_ROUND_TRIPS = 8;
 /** A transfer's allowed time, as a multiple of the time that the link needs. */
 const SLOWDOWN_MAX = 1.1;
+/** The same after the delay has changed, which a receiver notices when the rate has halved. */
+const CHANGED_SLOWDOWN_MAX = 2;
 /** A stream's allowed window, as a multiple of bandwidth times delay, or of the initial window. */
-const WINDOW_FACTOR_MAX = 20;
+const WINDOW_FACTOR_MAX = 10;
 const SMALL_BUDGET_BYTES = 4 * MIB;
 const STALLED_CONNECTIONS = 4;
 const CONTENT = new Uint8Array(STREAM_BYTES);
@@ -74,7 +76,8 @@ function checkThroughput(conditions: Conditions): string | undefined {
   for (let i = 0; i < calls; i++) tookMs += pair.transfer(bytes);
   if (pair.failure) return pair.failure;
   const neededMs = calls * (bytes / bytesPerMs + roundTripMs);
-  const allowedMs = SLOWDOWN_MAX * neededMs + GROWING_ROUND_TRIPS * roundTripMs;
+  const allowedMs =
+    (wasNear ? CHANGED_SLOWDOWN_MAX : SLOWDOWN_MAX) * neededMs + GROWING_ROUND_TRIPS * roundTripMs;
   if (tookMs > allowedMs) {
     return `the transfer took ${Math.round(tookMs)} ms, expected at most ${Math.round(allowedMs)}`;
   }

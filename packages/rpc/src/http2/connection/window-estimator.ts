@@ -4,8 +4,8 @@
  * bytes that are consumed between a PING and its answer.
  *
  * E1 a PING only follows new data. gRPC's servers count other PINGs, and close the connection.
- * E2 the window grows again only if the rate has changed. On a full link the answer waits behind a
- *    whole window of data, so every probe would ask for more.
+ * E2 the delay is that of the fastest probe. On a full link the answer waits behind a whole window
+ *    of data, so every probe would ask for more.
  * E3 the window never shrinks.
  */
 
@@ -17,13 +17,11 @@ const PROBE_AFTER_BYTES = 64 * 1024;
 const PROBE_INTERVAL_MS = 20;
 /** The initial window is enough for shorter round trips. */
 const ROUND_TRIP_MIN_MS = 1;
-/** The window's size in measured round trips. It stays ahead of TCP, which doubles in each one. */
+/** The window's size in round trips. It stays ahead of TCP, which doubles in each one. */
 const HEADROOM = 4;
 /** Smaller steps are not worth their frames. */
 const GROWTH_MIN = 1.5;
-/** A rate this much higher shows that the last step has helped. */
-const FASTER = 1.25;
-/** A rate this much lower shows that the link has changed. */
+/** A rate below this share of the best one shows that the link has changed. */
 const SLOWER = 0.5;
 
 export class WindowEstimator {
@@ -34,8 +32,9 @@ export class WindowEstimator {
   #nextProbeMs = Number.NEGATIVE_INFINITY;
   #arrivedBytes = 0;
   #consumedBytes = 0;
-  /** The bytes per millisecond that led to the current window. */
+  /** The best results since the link last changed. The rate is in bytes per millisecond. */
   #rate = 0;
+  #roundTripMs = Number.POSITIVE_INFINITY;
 
   constructor(initialBytes: number) {
     this.windowBytes = initialBytes;
@@ -62,12 +61,15 @@ export class WindowEstimator {
   onAnswer(nowMs: number): boolean {
     const roundTripMs = nowMs - (this.#probeStartedMs ?? nowMs);
     this.#probeStartedMs = undefined;
-    const wantedBytes = HEADROOM * this.#consumedBytes;
-    if (roundTripMs < ROUND_TRIP_MIN_MS || wantedBytes < GROWTH_MIN * this.windowBytes)
+    const enoughBytes = GROWTH_MIN * this.windowBytes;
+    if (roundTripMs < ROUND_TRIP_MIN_MS || HEADROOM * this.#consumedBytes < enoughBytes)
       return false;
     const rate = this.#consumedBytes / roundTripMs;
-    if (rate < FASTER * this.#rate && rate > SLOWER * this.#rate) return false;
-    this.#rate = rate;
+    const hasChanged = rate < SLOWER * this.#rate;
+    this.#rate = hasChanged ? rate : Math.max(this.#rate, rate);
+    this.#roundTripMs = hasChanged ? roundTripMs : Math.min(this.#roundTripMs, roundTripMs);
+    const wantedBytes = Math.round(HEADROOM * rate * this.#roundTripMs);
+    if (wantedBytes < enoughBytes) return false;
     this.windowBytes = Math.min(wantedBytes, STREAM_WINDOW_MAX);
     return true;
   }
