@@ -47,6 +47,8 @@ export class Flow {
   waitingBytes = 0;
   /** Number of writes that wait or are in flight. */
   writes = 0;
+  /** The last group of gets that waits for a turn (turns.ts). */
+  waitingGroup: (() => void)[] | undefined;
   /** Set while the flow's connection is paused. */
   resumeConnection: (() => void) | undefined;
 }

@@ -28,8 +28,13 @@ export interface RecentLoad {
 const PERIOD_MS = 100;
 /** A client or flow is light if another one has cost this many times as much in a period. */
 const LIGHT_FACTOR = 8;
-/** A light client counts if it appears in two periods within this time. A single call does not. */
-const LIGHT_MS = 1_000;
+/** The minimum cost of that other one. */
+const HEAVY_COST = 256 * 1024;
+/**
+ * Each period with a light client adds a point, and other time removes points. A few single calls
+ * therefore do not count as a light client, and a short gap does not end one.
+ */
+const LIGHT_POINTS = { needed: 4, most: 7, lostPerMs: 1 / 300 } as const;
 /** A connection is forgotten after one or two such times without a request. */
 const IDLE_MS = 1_000;
 /** The recent load covers one or two such times. */
@@ -48,9 +53,7 @@ export class Clients implements Ledger {
   readonly #active = { clients: new Array<Client>(), flows: new Array<Flow>() };
   /** Consecutive requests usually have the same origin. */
   #last: { origin: unknown; user: string | undefined; connection: Connection } | undefined;
-  #hasLightClient = false;
-  #lightMs = Number.NEGATIVE_INFINITY;
-  #lightUntilMs = Number.NEGATIVE_INFINITY;
+  #lightPoints = 0;
   #periodMs: number;
   #sweptMs: number;
   #rotatedMs: number;
@@ -65,7 +68,7 @@ export class Clients implements Ledger {
   }
 
   get hasLightClient(): boolean {
-    return this.#hasLightClient;
+    return this.#lightPoints >= LIGHT_POINTS.needed;
   }
 
   /** Counts a request. An undefined caller is the member itself. */
@@ -125,11 +128,9 @@ export class Clients implements Ledger {
 
   #endPeriod(nowMs: number): void {
     const { clients, flows } = this.#active;
-    if (isUneven(clients) || isUneven(flows)) {
-      this.#lightUntilMs = this.#lightMs + LIGHT_MS;
-      this.#lightMs = this.#periodMs;
-    }
-    this.#hasLightClient = nowMs < this.#lightUntilMs;
+    const lost = (nowMs - this.#periodMs) * LIGHT_POINTS.lostPerMs;
+    const change = isUneven(clients) || isUneven(flows) ? 1 : -lost;
+    this.#lightPoints = Math.min(Math.max(this.#lightPoints + change, 0), LIGHT_POINTS.most);
     for (const owner of [...clients.splice(0), ...flows.splice(0)]) owner.cost = 0;
     this.#periodMs = nowMs;
   }
@@ -161,5 +162,5 @@ function anonymousNameOf(caller: Caller | undefined): string {
 
 function isUneven(owners: readonly { readonly cost: number }[]): boolean {
   const highest = owners.reduce((most, { cost }) => Math.max(most, cost), 0);
-  return owners.some(({ cost }) => cost * LIGHT_FACTOR < highest);
+  return highest >= HEAVY_COST && owners.some(({ cost }) => cost * LIGHT_FACTOR < highest);
 }

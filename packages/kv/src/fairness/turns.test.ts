@@ -52,7 +52,7 @@ describe("Turns", () => {
     expect(count("one") / count("many")).toBeCloseTo(4, 0);
   });
 
-  it("shortens the turns while a light client is beside a heavy one, but not for a single call", () => {
+  it("shortens the turns while a light client is beside a heavy one, but not for single calls", () => {
     const { fixture, send, nextTurn } = setUp();
     /** Returns the number of the flood's requests in the last turn. */
     const flood = (periods: number, hasGets: boolean): number => {
@@ -64,8 +64,20 @@ describe("Turns", () => {
       }
       return nextTurn().length;
     };
-    flood(1, true);
-    expect([flood(3, false), flood(3, true), flood(12, false)]).toEqual([62, 2, 62]);
+    flood(2, true);
+    expect([flood(3, false), flood(5, true), flood(12, false)]).toEqual([62, 4, 62]);
+  });
+
+  it("runs the gets of a connection in groups, in their order", () => {
+    const { send, nextTurn } = setUp();
+    void send("range", "a:1", Lane.range, 100);
+    const names = Array.from({ length: 40 }, (_, i) => i);
+    for (const i of names)
+      for (const port of [1, 2]) void send(`${port}/${i}`, `a:${port}`, Lane.get, 0);
+    const expected = [names.slice(0, 32), names.slice(32)].flatMap((group) =>
+      [1, 2].flatMap((port) => group.map((i) => `${port}/${i}`)),
+    );
+    expect(nextTurn()).toEqual(expected);
   });
 
   it("skips a request whose caller has left", async () => {

@@ -2,6 +2,7 @@
  * Shares the main thread between clients. Requests run at once until they have used the budget of a
  * turn of the event loop. Further ones wait for a later turn, in fair order.
  */
+import { Lane } from "./client.js";
 import { FairQueue } from "./fair-queue.js";
 import { MS_COST, REQUEST_COST } from "./load-table.js";
 import type { Ticket } from "./ticket.js";
@@ -13,9 +14,11 @@ interface TurnsParts {
 }
 
 /** The budget while a light client needs short waits. */
-const SHORT_TURN_COST = 0.5 * MS_COST;
+const SHORT_TURN_COST = MS_COST;
 /** The budget otherwise. Long turns need fewer writes to sockets. */
 const LONG_TURN_COST = 16 * MS_COST;
+/** Gets of one connection run in groups. A write to the socket for each would cost more than the get. */
+const GROUP_GETS_MAX = 32;
 
 export class Turns {
   readonly #parts: TurnsParts;
@@ -33,7 +36,7 @@ export class Turns {
     if (!this.#isPaused) return this.#runNow(ticket, work);
     ticket.beginWait();
     return new Promise((resolve, reject) => {
-      this.#queue.push(ticket.path, () => {
+      this.#groupOf(ticket).push(() => {
         try {
           ticket.endWait();
           resolve(this.#runNow(ticket, work));
@@ -42,6 +45,19 @@ export class Turns {
         }
       });
     });
+  }
+
+  /** Returns a waiting group of the ticket's flow that has room. */
+  #groupOf(ticket: Ticket): (() => void)[] {
+    const { flow, lane } = ticket;
+    if (flow.waitingGroup && flow.waitingGroup.length < GROUP_GETS_MAX) return flow.waitingGroup;
+    const group: (() => void)[] = [];
+    if (lane === Lane.get) flow.waitingGroup = group;
+    this.#queue.push(ticket.path, () => {
+      if (flow.waitingGroup === group) flow.waitingGroup = undefined;
+      for (const start of group) start();
+    });
+    return group;
   }
 
   get #isSpent(): boolean {
