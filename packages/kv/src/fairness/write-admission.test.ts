@@ -14,18 +14,25 @@ interface LogShape {
   readonly roundTripMs?: number;
   /** Writes that arrive during a sync wait for the next one. */
   readonly syncMs?: number;
+  /** Whether the writes of one turn are applied together, when the last of them is done. */
+  readonly isBatched?: boolean;
+}
+
+interface Batch {
+  readonly beganMs: number;
+  dueMs: number;
 }
 
 /** A log that applies writes in their order, in virtual time. */
 class Log extends ClientsFixture {
-  readonly proposed: { readonly dueMs: number; readonly result: Deferred<void> }[] = [];
-  readonly #shape: LogShape;
+  readonly proposed: { readonly batch: Batch; readonly result: Deferred<void> }[] = [];
+  shape: LogShape;
   #freeMs = 0;
   #syncedMs = 0;
 
   constructor(shape: LogShape) {
     super();
-    this.#shape = shape;
+    this.shape = shape;
   }
 
   write(from: string | Partial<Caller>, cost: number): Deferred<void> {
@@ -55,7 +62,7 @@ class Log extends ClientsFixture {
     let longestMs = 0;
     for (let passedMs = 0; passedMs < ms; passedMs += TICK_MS) {
       const sentMs = (this.nowMs += TICK_MS);
-      while ((this.proposed[0]?.dueMs ?? Infinity) <= sentMs)
+      while ((this.proposed[0]?.batch.dueMs ?? Infinity) <= sentMs)
         this.proposed.shift()?.result.resolve();
       this.runTurn();
       if (quiet === undefined || passedMs % 20 !== 0) continue;
@@ -71,13 +78,17 @@ class Log extends ClientsFixture {
   }
 
   #propose(cost: number): Deferred<void> {
-    const { mibPerSecond, roundTripMs = 0, syncMs = 0 } = this.#shape;
+    const { mibPerSecond, roundTripMs = 0, syncMs = 0, isBatched } = this.shape;
     this.#freeMs = Math.max(this.#freeMs, this.nowMs) + (1_000 * cost) / MIB / mibPerSecond;
     if (this.#freeMs > this.#syncedMs - syncMs) {
       this.#syncedMs = Math.max(this.#syncedMs, this.#freeMs) + syncMs;
     }
     const result = new Deferred<void>();
-    this.proposed.push({ dueMs: this.#syncedMs + roundTripMs, result });
+    const last = this.proposed.at(-1)?.batch;
+    const batch =
+      isBatched && last?.beganMs === this.nowMs ? last : { beganMs: this.nowMs, dueMs: 0 };
+    batch.dueMs = this.#syncedMs + roundTripMs;
+    this.proposed.push({ batch, result });
     return result;
   }
 }
@@ -109,6 +120,27 @@ describe("WriteAdmission", () => {
     log.flood(() => "a:1", 600, 100_000);
     expect(log.run(2_000, quiet)).toBeLessThanOrEqual(3 * idleMs);
   });
+
+  it("narrows the window although the first write of a batch takes as long as the last", () => {
+    const log = new Log({ mibPerSecond: 40, roundTripMs: 2, isBatched: true });
+    log.run(200, "b:1");
+    log.flood(() => "a:1", 1_600, SMALL);
+    expect(log.run(2_000, "b:1")).toBeLessThan(10);
+  });
+
+  it.each([{ roundTripMs: 150 }, { syncMs: 50 }])(
+    "widens the window when the log slows down: %o",
+    (slow) => {
+      const log = new Log({ mibPerSecond: 20, roundTripMs: 1 });
+      const total = log.flood(() => "a:1", 400, 20_000);
+      log.run(1_000, "b:1");
+      log.shape = { mibPerSecond: 20, ...slow };
+      log.run(4_000, "b:1");
+      total.applied = 0;
+      log.run(2_000, "b:1");
+      expect(total.applied / 2 / MIB).toBeGreaterThan(0.9 * 20);
+    },
+  );
 
   it("gives a client with many connections the bytes of a client with one", () => {
     const log = new Log({ mibPerSecond: 20, roundTripMs: 1 });

@@ -123,7 +123,9 @@ export class WriteAdmission {
     this.#count(write, -1);
     if (isApplied) {
       this.#appliedMs = this.#parts.clock.monotonicMs();
-      this.#window.record(write.cost, write.costAhead, this.#appliedMs - write.sinceMs);
+      const { cost, costAhead, position, sinceMs } = write;
+      const costBehind = this.#proposedCost - position;
+      this.#window.record({ cost, costAhead, costBehind, latencyMs: this.#appliedMs - sinceMs });
     }
     this.#endUpTo(write.position);
   };

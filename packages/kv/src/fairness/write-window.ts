@@ -21,6 +21,14 @@ const RISE_WEIGHT = 1 / 8;
 /** A clock may be too coarse for one write. */
 const LATENCY_MIN_MS = 0.01;
 
+interface AppliedWrite {
+  readonly cost: number;
+  /** The cost in the pipeline when the write entered, and when it left. */
+  readonly costAhead: number;
+  readonly costBehind: number;
+  readonly latencyMs: number;
+}
+
 export class WriteWindow {
   #shortestMs: number | undefined;
   #costPerMs = 0;
@@ -30,16 +38,17 @@ export class WriteWindow {
     return Math.min(Math.max(needed, hasLightClient ? NARROW_COST : WIDE_COST), COST_MAX);
   }
 
-  /** Records an applied write. `costAhead` was in the pipeline when it entered. */
-  record(cost: number, costAhead: number, latencyMs: number): void {
+  record({ cost, costAhead, costBehind, latencyMs }: AppliedWrite): void {
     const tookMs = Math.max(latencyMs, LATENCY_MIN_MS);
-    const shortestMs = Math.min(this.#shortestMs ?? tookMs, tookMs);
-    // Only a write without a queue shows that the link or the disk has become slower.
-    const riseMs = costAhead < NARROW_COST ? (tookMs - shortestMs) * RISE_WEIGHT : 0;
     // A write in a nearly empty window says nothing about the highest rate.
     const isFull = costAhead + cost >= this.limit(true) / 2;
     const costPerMs = (costAhead + cost) / tookMs;
     if (isFull || costPerMs > this.#costPerMs) this.#costPerMs = costPerMs;
+    // Only a write without a queue shows that the link or the disk has become slower. Later writes
+    // count too, because they may have shared its batch. It may still have waited for one sync.
+    const isAlone = Math.max(costAhead, costBehind) < NARROW_COST;
+    const shortestMs = Math.min(this.#shortestMs ?? tookMs, tookMs);
+    const riseMs = isAlone ? Math.max(tookMs / 2 - shortestMs, 0) * RISE_WEIGHT : 0;
     this.#shortestMs = shortestMs + riseMs;
   }
 }
