@@ -48,9 +48,13 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
     const flags = { rounds: 1, faults: faults.join(), json, seed: TEST_SEED };
     const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     const program = join(repositoryRoot(), "scripts/verify/chaos.mjs");
-    const outcome = await run(process.execPath, [program, "--no-build", "--untimed", ...words], {
-      timeoutMs: LIMIT_MS,
-    });
+    const outcome = await run(
+      process.execPath,
+      [program, "--no-build", "--untimed", "--plain", ...words],
+      {
+        timeoutMs: LIMIT_MS,
+      },
+    );
     console.log(`${outcome.stderr}${outcome.stdout}`);
     // The chaos program has written this JSON, so the cast is safe.
     const summary = JSON.parse(readFileSync(json, "utf8")) as ChaosSummary;

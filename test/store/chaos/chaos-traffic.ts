@@ -6,6 +6,7 @@
 import { crc32c, encodeUtf8, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
+  type Conditions,
   ETCD_MODEL,
   type KvRequest,
   Traffic,
@@ -31,11 +32,12 @@ interface ChaosTrafficOptions {
   readonly operationsPerSecond: number;
   /** Whether the clients stay within the model of etcd's validator. */
   readonly isForEtcd: boolean;
+  readonly conditions: Conditions | undefined;
 }
 
 export function chaosTraffic(
   cluster: ChaosCluster,
-  { seed, operationsPerSecond, isForEtcd }: ChaosTrafficOptions,
+  { seed, operationsPerSecond, isForEtcd, conditions }: ChaosTrafficOptions,
 ): Traffic {
   const surroundings = {
     clock: realClock(),
@@ -44,7 +46,8 @@ export function chaosTraffic(
     connect: (_client: string, member: string) => cluster.channel(cluster.member(member)),
   };
   const profile = profileOf(cluster.members.length, operationsPerSecond);
-  if (!isForEtcd) return new Traffic(surroundings, { profile });
+  const isPatient = conditions !== undefined;
+  if (!isForEtcd) return new Traffic(surroundings, { profile, conditions, isPatient });
   return new Traffic({ ...surroundings, filter: ETCD_MODEL }, { profile: adaptToEtcd(profile) });
 }
 

@@ -5,6 +5,7 @@
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { MaintenanceService, StatusRequest } from "@sagong/kv/testing";
+import type { Conditions } from "@sagong/robustness";
 import { type Channel, createChannel } from "@sagong/rpc";
 import type { Flags } from "../../support/store-process.js";
 import { ChaosMember, type ChaosMemberOptions } from "./member.js";
@@ -24,6 +25,8 @@ const LEADER_LIMIT_MS = 3_000;
 export interface ChaosClusterOptions {
   readonly count: number;
   readonly folder: string;
+  /** Undefined for fast links and disks. */
+  readonly conditions: Conditions | undefined;
   readonly onStart: ChaosMemberOptions["onStart"];
   readonly onEnd: ChaosMemberOptions["onEnd"];
 }
@@ -53,9 +56,9 @@ export class ChaosCluster {
   readonly #status = new Map<ChaosMember, Channel>();
   #lastLeader: ChaosMember;
 
-  constructor({ count, folder, onStart, onEnd }: ChaosClusterOptions) {
+  constructor({ count, folder, conditions, onStart, onEnd }: ChaosClusterOptions) {
     const names = Array.from({ length: count }, (_, i) => `m${i + 1}`);
-    const network = new ChaosNetwork(names);
+    const network = new ChaosNetwork(names, conditions && { ...conditions, folder });
     const initialCluster = names
       .map((name) => `${name}=http://${network.proxyEndpoint(name)}`)
       .join(",");
@@ -73,7 +76,8 @@ export class ChaosCluster {
         ...USUAL_FLAGS,
       };
       const memory = MemoryGroup.make(`${basename(folder)}-${name}`);
-      return new ChaosMember({ name, network, folder, flags, library, memory, onStart, onEnd });
+      const machine = { network, folder, library, memory, diskSpeed: conditions };
+      return new ChaosMember({ name, flags, onStart, onEnd, ...machine });
     });
     const [first] = this.members;
     if (!first) throw new Error("Cannot run a cluster of no members");

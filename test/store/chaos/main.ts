@@ -7,8 +7,8 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { errorText } from "@sagong/base";
-import { renderHtml } from "@sagong/robustness";
+import { errorText, seededRandom } from "@sagong/base";
+import { describeConditions, drawConditions, renderHtml } from "@sagong/robustness";
 import { EtcdReport } from "./etcd-report.js";
 import { describeCatalogue, selectFaults } from "./faults/all-faults.js";
 import { streamProgress } from "./progress.js";
@@ -27,6 +27,7 @@ interface Flags {
   readonly etcdReport: string | undefined;
   readonly keep: boolean;
   readonly untimed: boolean;
+  readonly plain: boolean;
   readonly listsFaults: boolean;
 }
 
@@ -47,7 +48,12 @@ async function main(): Promise<number> {
   const startedMs = performance.now();
   const progress = streamProgress(process.stderr, () => performance.now() - startedMs);
   progress.line(`chaos: seed ${flags.seed}, ${flags.members} members, their logs in ${folder}`);
+  // The faults use the two random streams before this one.
+  const conditions =
+    flags.plain || etcdReport ? undefined : drawConditions(seededRandom(flags.seed + 2));
+  if (conditions) progress.line(describeConditions(conditions));
   const result = await runChaos({
+    conditions,
     seed: flags.seed,
     memberCount: flags.members,
     durationMs: flags.minutes * 60_000,
@@ -88,6 +94,7 @@ function readFlags(): Flags {
       "etcd-report": { type: "string" },
       keep: { type: "boolean", default: false },
       untimed: { type: "boolean", default: false },
+      plain: { type: "boolean", default: false },
       "list-faults": { type: "boolean", default: false },
     },
   });
@@ -105,6 +112,7 @@ function readFlags(): Flags {
     etcdReport: values["etcd-report"],
     keep,
     untimed,
+    plain: values.plain,
     listsFaults: values["list-faults"],
   };
 }

@@ -28,7 +28,7 @@ import { retryUntil } from "../../support/until.js";
 import type { ChaosNetwork } from "./network.js";
 import type { MemoryGroup } from "./surroundings/memory-group.js";
 import { losePower, type PowerLoss } from "./surroundings/power-loss.js";
-import { SystemFaultControl } from "./surroundings/surroundings.js";
+import { type DiskSpeed, SystemFaultControl } from "./surroundings/surroundings.js";
 import { type Cause, findCausingFault, type InjectedFault } from "./trouble.js";
 
 const READY = "ready to serve client requests";
@@ -67,6 +67,7 @@ export interface ChaosMemberOptions {
   readonly flags: Flags;
   /** The library that `buildFaultLibrary` built. */
   readonly library: string;
+  readonly diskSpeed: DiskSpeed | undefined;
   /** Memory cgroup; undefined if the machine does not support it. The member removes it. */
   readonly memory: MemoryGroup | undefined;
   readonly onStart: (member: ChaosMember) => void;
@@ -142,6 +143,12 @@ export class ChaosMember {
     return this.#isPaused;
   }
 
+  /** The most memory that the running process has had resident. */
+  get peakBytes(): number {
+    const status = readFileSync(`/proc/${this.#running?.process.pid}/status`, "utf8");
+    return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1]) * 1024;
+  }
+
   /** Output since the last start. */
   get output(): string {
     return this.#running?.process.output ?? this.#output;
@@ -150,14 +157,14 @@ export class ChaosMember {
   /** Starts the process if it is not running. */
   launch(): void {
     if (this.isRunning) return;
-    const { network, memory } = this.#options;
+    const { network, memory, diskSpeed } = this.#options;
     const state = this.#isWiped ? "existing" : "new";
     const flags = { ...this.flags, "data-dir": this.dataDir, "initial-cluster-state": state };
     const process = new StoreProcess(this.name, this.endpoint, flags, {
       prefix: [
         ...network.launchPrefix(this.name),
         ...(memory?.launchPrefix ?? []),
-        ...this.surroundings.prepareLaunch(),
+        ...this.surroundings.prepareLaunch(diskSpeed),
       ],
       onOutput: (chunk) => {
         this.#log.write(chunk);

@@ -8,9 +8,20 @@
  * R3 during a fault of the group `progress`, the other members acknowledge writes again within three
  *    election timeouts.
  * R4 the first violation ends the run, because everything after it would be meaningless.
+ * R5 drawn conditions last for the whole run, which then begins without a fault (calm.ts). They
+ *    extend the limit of R3 by the time of an election and a write.
  */
 import { errorText, randomBelow, seededRandom } from "@sagong/base";
-import type { FinalState, History, TraceEvent, Traffic, Violation } from "@sagong/robustness";
+import {
+  type Conditions,
+  type FinalState,
+  type History,
+  type TraceEvent,
+  type Traffic,
+  type Violation,
+  writeMs,
+} from "@sagong/robustness";
+import { checkCalm } from "./calm.js";
 import { chaosTraffic, makeFirstWrite, probeMembers } from "./chaos-traffic.js";
 import { checkChaosHistory, readFinalStates } from "./checks.js";
 import { ChaosCluster } from "./cluster.js";
@@ -27,6 +38,8 @@ import { RunLog } from "./run-log.js";
 /** Much longer than necessary, for busy machines. The longest measured time is reported. */
 const PROGRESS_LIMIT_MS = 30_000;
 const OUTAGE_ELECTION_TIMEOUTS = 3;
+/** An election and the first write after it take about as long as this number of writes. */
+const OUTAGE_WRITES = 2;
 const DEFAULT_ELECTION_MS = 1_000;
 const END_LIMIT_MS = 60_000;
 /** Time without faults between a heal and the next fault. */
@@ -48,9 +61,11 @@ export interface ChaosOptions {
   readonly rounds: number | undefined;
   readonly faults: readonly ChaosFault[];
   readonly operationsPerSecond: number;
+  /** Undefined for fast links and disks, and little data. */
+  readonly conditions: Conditions | undefined;
   /**
    * Whether an outage must end within three election timeouts. If false, the outage only has to end
-   * while the fault lasts.
+   * while the fault lasts, and the run has no calm part.
    */
   readonly isTimed: boolean;
   /** Folder for the members' logs and disks. */
@@ -108,6 +123,7 @@ class ChaosRun {
     this.#cluster = new ChaosCluster({
       count: options.memberCount,
       folder: options.folder,
+      conditions: options.conditions,
       onStart: ({ name }) => {
         log.add({ kind: "process", who: name, text: "starts", phase: "begin" });
       },
@@ -120,7 +136,7 @@ class ChaosRun {
   }
 
   async run(): Promise<ChaosResult> {
-    const { seed, memberCount, operationsPerSecond, etcdReport } = this.#options;
+    const { seed, memberCount, operationsPerSecond, etcdReport, conditions } = this.#options;
     const isForEtcd = etcdReport !== undefined;
     const cluster = this.#cluster;
     if (isForEtcd) {
@@ -129,7 +145,7 @@ class ChaosRun {
     await cluster.start();
     this.#log.say(`${memberCount} members serve`);
     const monitor = new Monitor(cluster, this.#log);
-    const traffic = chaosTraffic(cluster, { seed, operationsPerSecond, isForEtcd });
+    const traffic = chaosTraffic(cluster, { seed, operationsPerSecond, isForEtcd, conditions });
     if (isForEtcd) await makeFirstWrite(cluster, traffic);
     traffic.start();
     let finalStates: readonly FinalState[] = [];
@@ -168,13 +184,19 @@ class ChaosRun {
   }
 
   async #injectFaultsUntilDone(traffic: Traffic): Promise<void> {
-    const { seed, durationMs, rounds, signal, faults } = this.#options;
+    const { seed, durationMs, rounds, signal, faults, conditions, isTimed } = this.#options;
     const possible = faults.filter((fault) => this.#isPossible(fault));
     if (possible.length === 0)
       throw new Error("Cannot strike: none of the faults is possible here");
     const deck = new Deck(seededRandom(seed), possible);
     const scene = this.#createFaultContext(traffic);
     await this.#waitForProgress(traffic, []);
+    if (conditions && isTimed) {
+      this.#options.progress.status("no fault");
+      for (const violation of await checkCalm(this.#cluster, traffic, signal))
+        this.#log.recordViolation(violation);
+      if (!this.#isWell) return;
+    }
     const untilMs = this.#log.nowMs() + durationMs;
     const revisionsMin = this.#options.etcdReport ? REPORTED_REVISIONS_MIN : 0;
     const isOver = (): boolean =>
@@ -289,8 +311,10 @@ class ChaosRun {
     const outageMs = Math.round(await measureOutage(others, options));
     const name = this.#striking;
     this.#outagesMsByKind[name] = Math.max(this.#outagesMsByKind[name] ?? 0, outageMs);
-    const limitMs = this.#options.isTimed
-      ? OUTAGE_ELECTION_TIMEOUTS * electionMs
+    const { isTimed, conditions } = this.#options;
+    const slownessMs = conditions ? OUTAGE_WRITES * writeMs(conditions, others.length) : 0;
+    const limitMs = isTimed
+      ? OUTAGE_ELECTION_TIMEOUTS * electionMs + slownessMs
       : PROGRESS_LIMIT_MS;
     if (outageMs < limitMs) return;
     const text = `during ${name}, a healthy member acknowledged no write for ${outageMs} ms, expected less than ${limitMs} ms`;

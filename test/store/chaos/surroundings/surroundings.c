@@ -15,10 +15,12 @@
  * S2 the monotonic clock is never changed.
  * S3 writes of stdio are made immediately with this library's own `write`, because calls inside
  * libc cannot be intercepted. LevelDB writes with fopen and fwrite_unlocked.
+ * S4 the disk has a usual speed, which no heal changes. Every sync and every read by position takes
+ * that long, as if the kernel cached nothing.
  *
  * Not covered: writes through mmap (no member makes any), file names (create, rename and unlink are
  * durable immediately, as on a file system that journals them in order and had enough time), and
- * reads.
+ * errors of reads.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -82,6 +84,8 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static volatile struct control *control;
 static int journal = -1;
 static char root[4096];
+static dev_t root_device;
+static useconds_t usual_sync_us, usual_read_us;
 
 #define REAL(name) ((__typeof__(&name))real_##name)
 #define FIND(name) static void *real_##name; if (!real_##name) real_##name = dlsym(RTLD_NEXT, #name)
@@ -104,6 +108,11 @@ static int real_open_file(const char *path, int flags, mode_t mode) {
 
 __attribute__((constructor)) static void begin(void) {
   snprintf(root, sizeof root, "%s", setting("SURROUNDINGS_ROOT"));
+  struct stat status;
+  if (stat(root, &status) < 0) die("root");
+  root_device = status.st_dev;
+  usual_sync_us = atoi(setting("SURROUNDINGS_SYNC_US"));
+  usual_read_us = atoi(setting("SURROUNDINGS_READ_US"));
   int page = real_open_file(setting("SURROUNDINGS_CONTROL"), O_RDWR | O_CLOEXEC, 0);
   if (page < 0) die("control");
   control = mmap(NULL, sizeof *control, PROT_READ | PROT_WRITE, MAP_SHARED, page, 0);
@@ -129,6 +138,26 @@ static void be_slow(volatile int64_t *delay_us) {
   }
 }
 
+static void wait_for_sync(void) {
+  if (usual_sync_us > 0) usleep(usual_sync_us);
+  be_slow(&control->sync_delay_us);
+}
+
+/* ---- reads (S4) ---- */
+
+static ssize_t read_at_once(int fd, void *bytes, size_t length, off64_t at) {
+  FIND(pread64);
+  return REAL(pread64)(fd, bytes, length, at);
+}
+
+ssize_t pread64(int fd, void *bytes, size_t length, off64_t at) {
+  struct stat status;
+  if (usual_read_us > 0 && fstat(fd, &status) == 0 && status.st_dev == root_device) usleep(usual_read_us);
+  return read_at_once(fd, bytes, length, at);
+}
+
+ssize_t pread(int fd, void *bytes, size_t length, off_t at) { return pread64(fd, bytes, length, at); }
+
 /* ---- the journal ---- */
 
 static void put_record(struct record *record, const void *old_bytes) {
@@ -150,7 +179,7 @@ static void put_intent(int kind, struct open_file *file, int fd, uint64_t offset
   if (old_length > 0) {
     old_bytes = malloc(old_length);
     if (!old_bytes) die("memory");
-    if (pread(file->reader, old_bytes, old_length, offset) != (ssize_t)old_length) die("read back");
+    if (read_at_once(file->reader, old_bytes, old_length, offset) != (ssize_t)old_length) die("read back");
   }
   struct record record = {kind, file->inode, offset, length, size, old_length};
   put_record(&record, old_bytes);
@@ -284,7 +313,7 @@ static ssize_t write_parts(int fd, const struct iovec *parts, int part_count, of
     errno = error;
     return written;
   }
-  be_slow(&control->sync_delay_us);
+  wait_for_sync();
   count(&control->syncs);
   if (fails(&control->sync_errno)) return -1;
   if (control->is_lying) {
@@ -347,7 +376,7 @@ static int sync_is_faulty(int fd, int *result) {
   int is_folder = !file && fstat(fd, &status) == 0 && S_ISDIR(status.st_mode);
   if (!file && !is_folder) return 0;
   count(&control->syncs);
-  be_slow(&control->sync_delay_us);
+  wait_for_sync();
   *result = -1;
   if (fails(&control->sync_errno)) return 1;
   *result = 0;
