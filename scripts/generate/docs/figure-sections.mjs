@@ -34,6 +34,7 @@ const SECTIONS = {
     ["bench-store"],
     (store) => `${text.storeRun(store)}\n\n${text.storeTable(store, 3)}`,
   ],
+  conditions: [["bench-conditions"], text.conditionsTables],
   "store-load-generator": [["bench-store"], text.loadGeneratorTable],
   "api-run": [["bench-api"], text.apiRun],
   start: [["bench-start"], text.startTable],

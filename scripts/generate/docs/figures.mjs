@@ -124,6 +124,42 @@ export function storeTable({ rows }, members) {
   return table(["load", "unit", "Sagong:", "etcd:", "ratio:", "CPU µs, Sagong / etcd:"], cells);
 }
 
+/** A row's title is its condition, its load and its figure, with colons between them. @param {StoreRecord} record */
+export function conditionsTables({ machine, options, rows, failures }) {
+  const rates = rows.filter(({ unit }) => unit === "/s");
+  const part = (/** @type {number} */ at) => [
+    ...new Set(rates.map(({ title }) => title.split(": ")[at] ?? "")),
+  ];
+  const faultsOf = (/** @type {string} */ condition, /** @type {string} */ kind) =>
+    rows
+      .filter(({ title, unit }) => unit === "" && title.startsWith(`${condition}: `))
+      .reduce((sum, { values }) => sum + Number(values[kind]), 0);
+  const ratios = part(0).map((condition) => [
+    condition,
+    ...part(1).map((load) =>
+      formatRounded(rates.find(({ title }) => title === `${condition}: ${load}`)?.ratios["etcd"]),
+    ),
+    `${faultsOf(condition, "sagong")} / ${faultsOf(condition, "etcd")}`,
+  ]);
+  const others = rows
+    .filter(({ load }) => !rates.some((rate) => rate.load === load))
+    .map(({ title, unit, values }) => [
+      title,
+      unit,
+      formatRounded(values["sagong"]),
+      formatRounded(values["etcd"]),
+    ]);
+  return [
+    `Commit ${machine.commit} on Node ${machine.node}, beside **etcd ${machine.etcd}**, in rounds of ${options.seconds} s. Rates are multiples of etcd's.`,
+    table(
+      ["condition", ...part(1).map((load) => `${load}:`), "elections and failures, Sagong / etcd:"],
+      ratios,
+    ),
+    table(["single run", "unit", "Sagong:", "etcd:"], others),
+    ...failures.map((failure) => `**Not measured:** ${codeSpan(failure)}`),
+  ].join("\n\n");
+}
+
 /** @param {StoreRecord} record */
 export function loadGeneratorTable({ generators }) {
   const ratioOf = (/** @type {string} */ load, /** @type {string} */ kind) =>

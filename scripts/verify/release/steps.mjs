@@ -175,6 +175,14 @@ export const STEPS = [
     25,
     "the store beside etcd",
   ),
+  {
+    ...benchmark(
+      'store --members 3 --etcd "$ETCD" --only conditions --rounds 1 --warm-up 2 --seconds 10',
+      25,
+      "the store beside etcd, on slow links and disks",
+    ),
+    name: "bench-conditions",
+  },
   benchmark(
     'api --kube-apiserver "$KUBE_APISERVER" --etcd "$ETCD" --pods 4000 --warm-up 12000',
     8,
