@@ -240,7 +240,7 @@ export class KvStateMachine implements StateMachine {
 
   #commitBatch({ proposals, results, changes }: AppliedBatch): void {
     const { medium, store } = this.#parts;
-    store.reads.isUrgent = false;
+    store.reads.isUrgent = false; // The observer starts the reads of clients.
     store.endBatch();
     const { revision, compactRevision } = store;
     const { declarations } = this.#parts.applier;

@@ -299,7 +299,7 @@ export class UnsyncedWatchers {
     };
     const { steps } = this.#aloneSlice;
     if (steps.isWaiting) return false;
-    steps.run(isTimeUp);
+    steps.run(() => isTimeUp() || watcher.isCancelled);
     return true;
   }
 
