@@ -43,9 +43,11 @@ describe("PreviousValues.read()", () => {
     const { fixture, store, previous } = deleteScatteredKeys();
     const steps = previous.read(1);
     while (previous.values[0] === undefined) steps.next();
+    const isRead = previous.values.map((bytes) => bytes !== undefined);
     fixture.compact(store.revision);
     fixture.cleanUp(KEYS);
     runAll(steps);
-    expect(previous.values.filter((bytes) => bytes === undefined)).toHaveLength(KEYS - 1);
+    expect(isRead).toContain(false);
+    expect(previous.values.map((bytes) => bytes !== undefined)).toEqual(isRead);
   });
 });

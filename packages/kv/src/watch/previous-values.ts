@@ -16,6 +16,7 @@ const UNSORTED_CHANGES_MAX = 32;
 /** Most responses have few events. Their pairs stay views, because a copy would need an allocation. */
 const VIEWS_MAX = 8;
 const CHUNK_BYTES = 64 * 1024;
+const STEP_KEYS = 64;
 
 export class PreviousValues {
   /** The wire forms, from the first change on. Undefined if the key did not exist, or the pair is compacted. */
@@ -57,19 +58,18 @@ export class PreviousValues {
 
   *#readSorted(start: number, count: number): Steps<void, Wait> {
     const store = this.#store;
-    const { reads } = store;
     const offset = this.values.length;
     // Arrays of numbers spare the heap an object for each change. The revision 0 means no pair.
     const mains = new Float64Array(count);
     const subs = new Uint32Array(count);
     const find = (at: number): Revision | undefined => store.previousOf(this.#changeAt(start + at));
-    for (let at = 0; at < count; at++) {
-      yield reads.readAheadFrom(at, count, find) ?? 1;
+    yield* this.#readEach(count, find, (at) => {
       const previous = find(at);
       mains[at] = previous?.main ?? 0;
       subs[at] = previous?.sub ?? 0;
       this.values.push(undefined);
-    }
+      return 1;
+    });
     const order = yield* sortPositions(mains);
     const { revision } = this.#changeAt(start);
     const locate = (rank: number): Revision | undefined => {
@@ -84,13 +84,33 @@ export class PreviousValues {
       const previous = locate(rank);
       if (previous) store.log.want(previous);
     };
-    let cost = 0;
-    for (const [rank, at] of order.entries()) {
-      yield reads.readAheadFrom(rank, count, want) ?? cost;
+    yield* this.#readEach(count, want, (rank) => {
       const previous = locate(rank);
       const bytes = previous && this.#keep(store.log.bytesAt(previous));
-      this.values[offset + at] = bytes;
-      cost = 1 + (bytes?.length ?? 0) / BYTES_PER_KEY;
+      this.values[offset + (order[rank] ?? 0)] = bytes;
+      return 1 + (bytes?.length ?? 0) / BYTES_PER_KEY;
+    });
+  }
+
+  /**
+   * Makes a dry run only after a miss, because most items share a page or block with the one before.
+   * `read` returns its cost, and changes nothing before its last read.
+   */
+  *#readEach(
+    count: number,
+    lookUp: (at: number) => unknown,
+    read: (at: number) => number,
+  ): Steps<void, Wait> {
+    const { reads } = this.#store;
+    for (let at = 0; at < count;) {
+      let cost = 0;
+      const isComplete = reads.tryRead(() => {
+        for (; at < count && cost < STEP_KEYS; at++) cost += read(at);
+      });
+      yield cost;
+      if (isComplete) continue;
+      yield reads.readAheadFrom(at, count, lookUp) ?? 0;
+      yield read(at++);
     }
   }
 
