@@ -18,7 +18,7 @@ function deleteScatteredKeys() {
   }
   backend.commit();
   const get = backend.get.bind(backend);
-  backend.get = (key) => get(key)?.slice();
+  backend.get = (...args) => get(...args)?.slice();
   fixture.delete("k", "l");
   const { changes } = store.changesAt({ main: store.revision, sub: 0 }, Infinity);
   return { fixture, store, changes, previous: new PreviousValues(store, changes, 0) };
