@@ -341,6 +341,8 @@ describe("a member with a slow disk", () => {
       slowFetches: Infinity,
     };
     const started = await start(AT_START, limits);
+    // A merge that ends after a dry run would leave the pages of its new run to the main thread.
+    await vi.waitFor(() => expect(started.state.store.isMerging).toBe(false), { timeout: 10_000 });
     await started.channel.unary(kv.range, getOf("key-000"));
     const { counts } = started.state.store.reads;
     counts.blocking = 0;

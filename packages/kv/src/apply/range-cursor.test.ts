@@ -5,6 +5,7 @@ import { describe, expect, it, vi } from "vitest";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
 import { Lessor } from "../lease/lessor.js";
 import { StoreLoader } from "../mvcc/open-store.js";
+import { runAll } from "../mvcc/steps.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { ChunkPool } from "./chunk-pool.js";
 import { openRange, type ReadableState } from "./range-cursor.js";
@@ -275,7 +276,7 @@ describe("RangeCursor", () => {
 function installSnapshot(fixture: StateFixture, source: StateFixture): void {
   const loader = new StoreLoader(source.backend, new Lessor(), source.store.limits);
   loader.load(source.pairsWithMark());
-  const data = assertDefined(loader.openIndex(), "it has an index");
+  const data = assertDefined(runAll(loader.openIndex()), "it has an index");
   fixture.store.phase.beginReplacement();
   fixture.store.restoreState(loader.mark, { data, isVerified: true });
   fixture.store.phase.endReplacement();

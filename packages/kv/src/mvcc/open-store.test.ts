@@ -1,12 +1,17 @@
-import { decodeUtf8, fromHex } from "@sagong/base";
+import { assertDefined, decodeUtf8, fromHex } from "@sagong/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { range } from "../apply/range.js";
 import { AppliedMark } from "../gen/store.js";
+import { Lessor } from "../lease/lessor.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { APPLIED_MARK_KEY, SPACE_BLOCK, SPACE_LEASE, SPACE_REVISION } from "./backend.js";
+import { DiskReads } from "./disk-reads.js";
 import type { MvccStore } from "./mvcc-store.js";
+import { StoreLoader } from "./open-store.js";
 import { blockKey, revisionOfKey } from "./revision.js";
+import { scrub } from "./scrub.js";
+import { STORE_LIMITS } from "./store-limits.js";
 import { keysOfLease } from "../testing/keys-of-lease.js";
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[];
@@ -331,5 +336,23 @@ describe("a crash", () => {
       }),
       { numRuns: 60 },
     );
+  });
+});
+
+describe("StoreLoader.openIndex() and scrub()", () => {
+  it("block only for the reads that reveal a slow disk", async () => {
+    const fixture = new StateFixture(undefined, STORE_LIMITS);
+    for (let i = 0; i < 100; i++) fixture.put(`key ${i}`, "x".repeat(8_000));
+    const loader = new StoreLoader(fixture.backend, new Lessor(), STORE_LIMITS);
+    loader.load(fixture.pairsWithMark());
+    const reads = new DiskReads({ ...STORE_LIMITS, blockedMsMax: 0 });
+    const opening = loader.openIndex(reads);
+    let step = opening.next();
+    for (; !step.done; step = opening.next()) await Promise.resolve(step.value);
+    const data = assertDefined(step.value, "the store has an index");
+    const options = { lastRevision: Infinity, stepBytes: 100_000, thread: undefined };
+    for (const wait of scrub(data, options)) await Promise.resolve(wait);
+    expect(data.index.countLive({ start: "", end: undefined })).toBe(100);
+    expect(reads.counts).toMatchObject({ blocking: 1, failed: 0 });
   });
 });

@@ -22,8 +22,11 @@ import { toBinaryString } from "./binary-string.js";
 import { BLOCKS_CHECK_KEY, decodeChecksumTotal } from "./blocks-check.js";
 import { decodeWithChecksum } from "./checksummed-value.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
+import type { DiskReads } from "./disk-reads.js";
+import type { Steps, Wait } from "./steps.js";
 import type { StoreLimits } from "./store-limits.js";
 import { INDEX_FORMAT, StoredData } from "./stored-data.js";
+import type { VersionBlock } from "./version-block.js";
 import { VersionHead } from "./version-bytes.js";
 
 export { DamagedDatabaseError };
@@ -32,6 +35,8 @@ export { DamagedDatabaseError };
 export const END_OF_SMALL_PAIRS: Uint8Array = Uint8Array.of(SPACE_META + 1);
 /** An empty store is at revision 1. */
 export const EMPTY_REVISION = 1;
+/** The blocks that one wait for a slow disk fetches. */
+const REPLAY_AHEAD_BYTES = 512 * 1024;
 
 /** Call `load` with the small pairs in the order of their keys, then `finish`. */
 export class StoreLoader {
@@ -73,9 +78,10 @@ export class StoreLoader {
 
   /**
    * Opens the stored index. Returns undefined if there is none for these blocks. In that case, and
-   * after an error, the index must be built from the blocks (index-builder.ts).
+   * after an error, the index must be built from the blocks (index-builder.ts). Only
+   * `reads` can make it wait.
    */
-  openIndex(): StoredData | undefined {
+  *openIndex(reads?: DiskReads): Steps<StoredData | undefined, Wait> {
     if (!this.#record) return undefined;
     const name = (): string => "the record of the index";
     const record = decodeWithChecksum([INDEX_RECORD_KEY, this.#record], name, IndexRecord);
@@ -93,26 +99,31 @@ export class StoreLoader {
     index.runSet.load(record, record.leases);
     if (record.leases) data.leases.index.runSet.load(record.leases, record);
     data.indexedRevision = record.indexedRevision;
-    this.#replay(data);
+    if (reads) data.readThrough(reads);
+    yield* this.#replay(data);
     return data;
   }
 
   /** Adds the changes after the last checkpoint to the index. No compaction has touched them. */
-  #replay(data: StoredData): void {
-    const { log, index, indexedRevision } = data;
+  *#replay(data: StoredData): Steps<void, Wait> {
+    const { log, indexedRevision } = data;
+    const { directory, reads } = log;
     let last = indexedRevision;
-    log.forEachBetween({ from: last + 1, to: Infinity }, ({ main, sub }, { source, position }) => {
-      if (main > last + 1) throw new DamagedDatabaseError(`revision ${last + 1} is missing`);
-      last = main;
-      const head = new VersionHead(source.at(position));
-      head.read(0, head.bytes.length);
-      data.unindexedBytes += head.valueEnd - head.valueStart;
-      const { createRevision: created, version, lease } = head;
-      const key = toBinaryString(head.bytes, head.keyStart, head.keyEnd);
-      const existedBefore = version !== 1;
-      const before = existedBefore && data.leases.totals.keys > 0 ? index.find(key) : undefined;
-      data.add({ key, main, sub, created, version, lease, existedBefore }, before?.lease ?? 0n);
-    });
+    const from = { main: last + 1, sub: 0 };
+    let next = directory.find(from) ?? directory.after(from);
+    for (; next; next = directory.after(next.first)) {
+      const entry = next;
+      const lookUp = (): void => log.wantFrom(entry.first, REPLAY_AHEAD_BYTES);
+      const block = yield* reads.read(() => log.read(entry), lookUp);
+      log.hold(block);
+      for (let position = 0; position < block.count; position++) {
+        const main = block.mainAt(position);
+        if (main < from.main) continue;
+        if (main > last + 1) throw new DamagedDatabaseError(`revision ${last + 1} is missing`);
+        last = main;
+        yield* replayVersion(data, block, position);
+      }
+    }
     const { revision } = this.mark;
     if (last === revision) return;
     throw new DamagedDatabaseError(`its index ends at revision ${last}, expected ${revision}`);
@@ -130,6 +141,23 @@ export class StoreLoader {
     this.#lessor.loadedIndex = index;
     this.#lessor.dropCheckpointsBefore(firstCheckpointTerm || term + 1);
   }
+}
+
+function* replayVersion(
+  data: StoredData,
+  block: VersionBlock,
+  position: number,
+): Steps<void, Wait> {
+  const head = new VersionHead(block.at(position));
+  head.read(0, head.bytes.length);
+  data.unindexedBytes += head.valueEnd - head.valueStart;
+  const { main, sub } = block.revisionAt(position);
+  const { createRevision: created, version, lease } = head;
+  const key = toBinaryString(head.bytes, head.keyStart, head.keyEnd);
+  const existedBefore = version !== 1;
+  const mayHaveLease = existedBefore && data.leases.totals.keys > 0;
+  const before = mayHaveLease ? yield* data.log.reads.read(() => data.index.find(key)) : undefined;
+  data.add({ key, main, sub, created, version, lease, existedBefore }, before?.lease ?? 0n);
 }
 
 /** Throws `DamagedDatabaseError`. */

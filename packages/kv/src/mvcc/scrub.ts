@@ -45,17 +45,27 @@ function* scrubBlocks({ log }: StoredData, options: ScrubOptions): Steps<void, W
     const entries = listEntries(log, last, options);
     const lastEntry = entries.at(-1);
     if (!lastEntry) return;
-    last = lastEntry.first;
-    if (!thread) {
-      runAll(checkBlocks(entries.map((one) => ({ ...describe(one), bytes: log.read(one).bytes }))));
-      if (entries.reduce((sum, { bytes }) => sum + bytes, 0) >= stepBytes) yield END_OF_TURN;
+    if (!thread && !log.reads.isSlow) {
+      let bytes = 0;
+      for (const one of entries) {
+        if (log.reads.isSlow) break;
+        runAll(checkBlocks([{ ...describe(one), bytes: log.read(one).bytes }]));
+        bytes += one.bytes;
+        last = one.first;
+      }
+      if (bytes >= stepBytes) yield END_OF_TURN;
       continue;
     }
+    last = lastEntry.first;
     const errors: unknown[] = [];
     yield Promise.all(
       entries.map(async (one) => ({ ...describe(one), bytes: (await log.fetch(one)).bytes })),
     )
-      .then((blocks) => runWithoutFiles({ kind: "check blocks", blocks }, thread))
+      .then((blocks) =>
+        thread
+          ? runWithoutFiles({ kind: "check blocks", blocks }, thread)
+          : runAll(checkBlocks(blocks)),
+      )
       .catch((error: unknown) => errors.push(error));
     if (errors.length > 0) throw errors[0];
   }

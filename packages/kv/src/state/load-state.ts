@@ -10,6 +10,7 @@ import type { Membership } from "../cluster/membership.js";
 import type { AppliedMark } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
 import { SPACE_BLOCK } from "../mvcc/backend.js";
+import { DiskReads } from "../mvcc/disk-reads.js";
 import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
 import type { JobThread } from "../mvcc/job-host.js";
 import {
@@ -19,6 +20,7 @@ import {
   StoreLoader,
 } from "../mvcc/open-store.js";
 import { scrub } from "../mvcc/scrub.js";
+import type { Steps, Wait } from "../mvcc/steps.js";
 import type { StoreLimits } from "../mvcc/store-limits.js";
 import { StoredData } from "../mvcc/stored-data.js";
 
@@ -80,10 +82,11 @@ export function isDamage(error: unknown): boolean {
 
 async function openIndex(
   loader: StoreLoader,
-  { limits, verifies, jobThread, clock, logger }: LoadOptions,
+  { medium, limits, verifies, jobThread, clock, logger }: LoadOptions,
 ): Promise<OpenIndex | undefined> {
   try {
-    const data = loader.openIndex();
+    // A member that installs a snapshot must go on answering its peers.
+    const data = await awaitSteps(loader.openIndex(new DiskReads(limits, clock, medium)), clock);
     if (!data) return undefined;
     const isSmall = data.log.bytes < limits.verifiedAtStartBytes;
     const isVerified = verifies === "if small" ? isSmall : verifies === "always";
@@ -96,9 +99,17 @@ async function openIndex(
   }
 }
 
-async function verifyAll(data: StoredData, clock: Clock, thread?: JobThread): Promise<void> {
+function verifyAll(data: StoredData, clock: Clock, thread?: JobThread): Promise<void> {
   const steps = scrub(data, { lastRevision: Infinity, stepBytes: VERIFIED_BYTES_A_TURN, thread });
-  for (const step of steps) await (typeof step === "number" ? sleep(clock, 0) : step);
+  return awaitSteps(steps, clock);
+}
+
+async function awaitSteps<Result>(steps: Steps<Result, Wait>, clock: Clock): Promise<Result> {
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+    await (typeof value === "number" ? sleep(clock, 0) : value);
+  }
 }
 
 async function buildIndex(loader: StoreLoader, options: LoadOptions): Promise<OpenIndex> {

@@ -81,7 +81,7 @@ export class StateFixture {
     backend.commit();
     const loader = new StoreLoader(backend, lessor, store.limits);
     loader.load(pairs);
-    let data = rebuilds ? undefined : loader.openIndex();
+    let data = rebuilds ? undefined : runAll(loader.openIndex());
     if (!data) {
       const builder = new IndexBuilder(backend, loader, store.limits);
       builder.prepare(pairs.filter(([key]) => PREPARED_SPACES.includes(key[0] ?? 0)));

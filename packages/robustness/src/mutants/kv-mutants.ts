@@ -238,7 +238,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
     class: "own: rebuild",
     mistake: "a restart takes a transaction's first change of a key for its last one",
     file: `${KV}/mvcc/open-store.ts`,
-    edits: [{ find: "last = main;", replace: "if (main === last) return;\n last = main;" }],
+    edits: [{ find: "last = main;", replace: "if (main === last) continue;\n last = main;" }],
     expects: ["rebuilt-as-served", "linearizable"],
     hints: { faults: ["process"] },
   },
