@@ -13,6 +13,7 @@ import {
   memoryLimitBytes,
   registerFileMetrics,
   registerProcessMetrics,
+  threadPoolSize,
 } from "@sagong/base/real";
 import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
@@ -196,7 +197,10 @@ class Store implements RunningStore {
       logger,
       randomSeed: this.#randomSeed,
       heapBytes: this.#heapBytes,
-      storeLimits: limitsForMemory(this.#memoryBytes, this.#heapBytes),
+      storeLimits: {
+        ...limitsForMemory(this.#memoryBytes, this.#heapBytes),
+        poolThreads: threadPoolSize(),
+      },
       jobThread: this.#jobThread,
       jwtKeys,
       source: this.#source,

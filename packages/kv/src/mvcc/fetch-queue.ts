@@ -2,10 +2,10 @@
 import type { Clock } from "@sagong/base";
 
 /**
- * Two for each thread of libuv's pool, so that no thread waits for the event loop. The pool works in
- * order, so a write or sync of the log finds at most four reads queued before it.
+ * Reads that queue in libuv's pool, so that no thread waits for the event loop. The pool works in
+ * order, so a write or sync of the log finds at most this many before it.
  */
-const RUNNING_MAX = 8;
+const QUEUED_MAX = 4;
 const WAITING_MAX = 16_384;
 
 interface Task {
@@ -16,12 +16,14 @@ interface Task {
 
 export class FetchQueue {
   readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #runningMax: number;
   readonly #urgent: Task[] = [];
   readonly #others: Task[] = [];
   readonly #running = new Set<Task>();
 
-  constructor(clock: Pick<Clock, "monotonicMs">) {
+  constructor(clock: Pick<Clock, "monotonicMs">, threads: number) {
     this.#clock = clock;
+    this.#runningMax = threads + QUEUED_MAX;
   }
 
   get isFull(): boolean {
@@ -38,7 +40,7 @@ export class FetchQueue {
   run(read: () => Promise<void>, isUrgent: boolean): Promise<void> {
     return new Promise((resolve) => {
       (isUrgent ? this.#urgent : this.#others).push({ read, resolve, startedMs: 0 });
-      if (this.#running.size < RUNNING_MAX) void this.#work();
+      if (this.#running.size < this.#runningMax) void this.#work();
     });
   }
 
