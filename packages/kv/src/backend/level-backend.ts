@@ -30,8 +30,9 @@ import {
   type IndexFiles,
   partOf,
 } from "../mvcc/backend.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
+import { fromCharCodes, toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
+import { isBlockKey } from "./block-reference.js";
 import { type BlockMove, type DatabaseFolder, LAST_KEY } from "./database-folder.js";
 import type { DiskBudget } from "./disk-budget.js";
 import { ReferenceCount } from "./reference-count.js";
@@ -159,7 +160,7 @@ export class LevelBackend implements StateMedium {
 
   /** Throws `BackendError` if the database cannot be read. */
   get(key: Uint8Array, span?: FileSpan): Uint8Array | undefined {
-    const name = toBinaryString(key);
+    const name = nameOf(key);
     const write = this.#findPending(name);
     if (write) return partOf(write.value, span);
     try {
@@ -170,7 +171,7 @@ export class LevelBackend implements StateMedium {
   }
 
   async fetch(key: Uint8Array, span?: FileSpan): Promise<Uint8Array | undefined> {
-    const name = toBinaryString(key);
+    const name = nameOf(key);
     const write = this.#findPending(name);
     if (write) return partOf(write.value, span);
     try {
@@ -497,4 +498,9 @@ export class LevelBackend implements StateMedium {
     this.#options.onError(failed);
     return failed;
   }
+}
+
+/** Native code would first move a block's short key out of the heap, which costs more than the read. */
+function nameOf(key: Uint8Array): string {
+  return isBlockKey(key) ? fromCharCodes(key) : toBinaryString(key);
 }

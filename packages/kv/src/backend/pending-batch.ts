@@ -35,6 +35,7 @@ export class PendingBatch {
 
   /** Returns the last write of the key. */
   find(name: string): Write | undefined {
+    if (this.#writes.length === 0) return undefined;
     for (; this.#indexed < this.#writes.length; this.#indexed++) {
       const write = this.#writes[this.#indexed] as Write; // The loop keeps the index in range.
       this.#index.set(toBinaryString(write.key), write);

@@ -26,7 +26,7 @@ export function toBinaryString(bytes: Uint8Array, start = 0, end: number = bytes
 }
 
 /** Ten times as fast as spreading the array, which would use its iterator. */
-function fromCharCodes(bytes: Uint8Array): string {
+export function fromCharCodes(bytes: Uint8Array): string {
   const text: string = Reflect.apply(String.fromCharCode, undefined, bytes);
   return text;
 }

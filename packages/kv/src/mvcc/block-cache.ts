@@ -41,6 +41,7 @@ export class BlockCache {
   readonly #readAgain: PageCache<number, CachedSource>;
   /** Lists as many blocks as `#readAgain` could hold. */
   readonly #candidates: PageCache<number, Candidate>;
+  #lastMissed: number | undefined;
 
   constructor(bytesMax: number) {
     const changesBytes = Math.min(CHANGES_SHARE * bytesMax, CHANGES_BYTES_MAX);
@@ -70,9 +71,12 @@ export class BlockCache {
   }
 
   /** Counts a version that is not in memory. Returns true if its whole block is now worth a read. */
-  countMiss(entry: BlockEntry): boolean {
+  countMiss(entry: BlockEntry, revision: Revision): boolean {
     const candidate = this.#candidateFor(entry.checksum, entry.bytes);
-    const isWorth = ++candidate.misses >= manyVersionsOf(entry);
+    // A read that must wait for the disk misses its version again in its dry run.
+    if (keyOf(revision) !== this.#lastMissed) candidate.misses++;
+    this.#lastMissed = keyOf(revision);
+    const isWorth = candidate.misses >= manyVersionsOf(entry);
     candidate.deservesSpace ||= isWorth;
     return isWorth;
   }

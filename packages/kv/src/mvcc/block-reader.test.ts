@@ -125,6 +125,17 @@ describe("a get", () => {
     expect([reads, wholeBlocks, store.reads.counts.blocking]).toEqual([1, 0, 0]);
   });
 
+  it("counts a repeated dry run as one miss", async () => {
+    const { store, backend, measure } = fill("ascending");
+    backend.readMs = 2;
+    await measure(...randomGets(10));
+    const waits = Array.from({ length: 10 }, () =>
+      Promise.resolve(openRange({ store }, getOf(KEYS - 100)).readAhead()),
+    );
+    await Promise.all(waits);
+    expect(backend.counts.wholeBlocks).toBe(0);
+  });
+
   it.each([
     ["its value", 100, /revision 2\.0 has checksum/],
     ["the table", -20, /the block at revision 2\.0 is damaged: checksum/],

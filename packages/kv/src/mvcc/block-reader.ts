@@ -106,7 +106,8 @@ export class BlockReader {
     const table = this.#findTable(entry);
     const version = table && new VersionPiece(this.#backend, entry, table, revision);
     if (version && reads.has(version)) return version;
-    if (reads.has(block) || this.#walk.isSequential || this.cache.countMiss(entry)) return block;
+    if (reads.has(block) || this.#walk.isSequential) return block;
+    if (this.cache.countMiss(entry, revision)) return block;
     if (version) return version;
     if (reads.isSlow) return block;
     const read = this.#take(new TablePiece(this.#backend, entry));
