@@ -23,13 +23,21 @@ const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
 /** Maximum number of a connection's open range streams. Each holds up to two messages. */
 const RANGE_STREAMS_MAX = 64;
 
-export class Client {
+/** A client or a flow, as clients.ts compares them. */
+export interface Owner {
+  /** Cost in the current period. */
+  cost: number;
+  /** Number of its last active periods in which it was light. */
+  lightPeriods: number;
+}
+
+export class Client implements Owner {
   /** `user:NAME`, `address:HOST`, or `member` for callers in this process. */
   readonly name: string;
   readonly connections: Map<unknown, Connection> = new Map();
   readonly longReads: Allowance = new Allowance(LONG_READS_MAX);
-  /** Cost in the current period (clients.ts). */
   cost = 0;
+  lightPeriods = 0;
   waitingBytes = 0;
   /** Number of writes in flight that have passed a full window. */
   passingWrites = 0;
@@ -41,9 +49,9 @@ export class Client {
   }
 }
 
-export class Flow {
-  /** Cost in the current period (clients.ts). */
+export class Flow implements Owner {
   cost = 0;
+  lightPeriods = 0;
   waitingBytes = 0;
   /** Number of writes that wait or are in flight. */
   writes = 0;

@@ -44,6 +44,30 @@ describe("Clients", () => {
     expect(after(600_000)).toEqual([]);
   });
 
+  it("knows a light client from before a flood, but takes no part of a flood for one", () => {
+    const fixture = new ClientsFixture();
+    const run = (periods: number, send: (period: number) => void): boolean => {
+      for (let period = 0; period < periods; period++) {
+        fixture.nowMs += 100;
+        send(period);
+      }
+      return fixture.fairness.clients.hasLightClient;
+    };
+    const get = (peer: string, count = 1): void => {
+      for (let i = 0; i < count; i++) fixture.admit(peer, Lane.get);
+    };
+    const manyConnections = (): void => {
+      for (let port = 0; port < 200; port++) get(`a:${port}`);
+    };
+    expect(run(6, () => get("a:1"))).toBe(true);
+    expect(run(2, () => get("a:1", 200))).toBe(false);
+    expect(run(6, manyConnections)).toBe(false);
+    const unevenConnections = (period: number): void => {
+      for (const port of [0, 1]) get(`a:${port}`, period % 2 === port ? 1 : 200);
+    };
+    expect(run(10, unevenConnections)).toBe(false);
+  });
+
   it("forgets an idle connection, unless it still holds an answer", () => {
     const fixture = new ClientsFixture();
     const [idle, holding] = [fixture.admit("a:1", Lane.get), fixture.admit("a:2", Lane.get)];

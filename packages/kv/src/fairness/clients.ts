@@ -1,11 +1,11 @@
 /**
  * Finds the client of each request, and records the load by client and by key prefix. It also notices
- * a light client beside a heavy one. Only then are turns and batches kept short, because that costs
- * the heavy client throughput.
+ * a light client. Only then are turns and batches kept short, because that costs
+ * a heavy client throughput.
  */
 import type { Clock, Counter } from "@sagong/base";
 import type { Authenticator, Caller } from "../authentication/authenticator.js";
-import { Client, Connection, type Flow, type Lane } from "./client.js";
+import { Client, Connection, type Flow, type Lane, type Owner } from "./client.js";
 import { KeyPrefixes } from "./key-prefixes.js";
 import { type Load, LoadTable } from "./load-table.js";
 import { type Ledger, Ticket } from "./ticket.js";
@@ -28,13 +28,12 @@ export interface RecentLoad {
 const PERIOD_MS = 100;
 /** A client or flow is light if another one has cost this many times as much in a period. */
 const LIGHT_FACTOR = 8;
-/** The minimum cost of that other one. */
-const HEAVY_COST = 256 * 1024;
-/**
- * Each period with a light client adds a point, and other time removes points. A few single calls
- * therefore do not count as a light client, and a short gap does not end one.
- */
-const LIGHT_POINTS = { needed: 4, most: 7, lostPerMs: 1 / 300 } as const;
+/** All of them are light in a period that has cost less than this. */
+const CALM_COST = 256 * 1024;
+/** A light one counts after this many periods, so single calls and a flood's stragglers do not. */
+const LIGHT_PERIODS = 4;
+/** It counts for this long after its last request. */
+const LIGHT_MS = 1_000;
 /** A connection is forgotten after one or two such times without a request. */
 const IDLE_MS = 1_000;
 /** The recent load covers one or two such times. */
@@ -53,7 +52,8 @@ export class Clients implements Ledger {
   readonly #active = { clients: new Array<Client>(), flows: new Array<Flow>() };
   /** Consecutive requests usually have the same origin. */
   #last: { origin: unknown; user: string | undefined; connection: Connection } | undefined;
-  #lightPoints = 0;
+  #light: { readonly owner: Owner; readonly seenMs: number } | undefined;
+  #hasLightClient = false;
   #periodMs: number;
   #sweptMs: number;
   #rotatedMs: number;
@@ -68,7 +68,7 @@ export class Clients implements Ledger {
   }
 
   get hasLightClient(): boolean {
-    return this.#lightPoints >= LIGHT_POINTS.needed;
+    return this.#hasLightClient;
   }
 
   /** Counts a request. An undefined caller is the member itself. */
@@ -128,10 +128,12 @@ export class Clients implements Ledger {
 
   #endPeriod(nowMs: number): void {
     const { clients, flows } = this.#active;
-    const lost = (nowMs - this.#periodMs) * LIGHT_POINTS.lostPerMs;
-    const change = isUneven(clients) || isUneven(flows) ? 1 : -lost;
-    this.#lightPoints = Math.min(Math.max(this.#lightPoints + change, 0), LIGHT_POINTS.most);
-    for (const owner of [...clients.splice(0), ...flows.splice(0)]) owner.cost = 0;
+    for (const owners of [clients, flows]) {
+      const light = judgeOwners(owners.splice(0));
+      if (light) this.#light = { owner: light, seenMs: this.#periodMs };
+    }
+    const { owner, seenMs = 0 } = this.#light ?? {};
+    this.#hasLightClient = (owner?.lightPeriods ?? 0) >= LIGHT_PERIODS && nowMs - seenMs < LIGHT_MS;
     this.#periodMs = nowMs;
   }
 
@@ -160,7 +162,14 @@ function anonymousNameOf(caller: Caller | undefined): string {
   return `address:${caller.peer.replace(/:\d+$/, "")}`;
 }
 
-function isUneven(owners: readonly { readonly cost: number }[]): boolean {
+/** Ends the period of the owners that were active in it. Returns one that has been light for long enough. */
+function judgeOwners(owners: readonly Owner[]): Owner | undefined {
   const highest = owners.reduce((most, { cost }) => Math.max(most, cost), 0);
-  return highest >= HEAVY_COST && owners.some(({ cost }) => cost * LIGHT_FACTOR < highest);
+  const isCalm = owners.reduce((sum, { cost }) => sum + cost, 0) < CALM_COST;
+  for (const owner of owners) {
+    const isLight = isCalm || owner.cost * LIGHT_FACTOR < highest;
+    owner.lightPeriods = isLight ? owner.lightPeriods + 1 : 0;
+    owner.cost = 0;
+  }
+  return owners.find(({ lightPeriods }) => lightPeriods >= LIGHT_PERIODS);
 }

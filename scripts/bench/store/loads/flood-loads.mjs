@@ -35,8 +35,8 @@ const QUIET_ADDRESS = process.platform === "linux" ? "127.0.0.2" : undefined;
 const EVERY_MS = 10;
 /** The shortest TTL that etcd grants. Its client renews after a third of the TTL. */
 const LEASE_SECONDS = 2;
-/** The flood's start is not measured: it opens its connections, and the member notices it. */
-const RAMP_SECONDS = 1;
+/** The flood's start is not measured: it opens its connections, and sends all its calls at once. */
+const RAMP_SECONDS = 0.5;
 const SLOWDOWN_LIMIT = 3;
 const MS = 1_000;
 
