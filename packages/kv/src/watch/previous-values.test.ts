@@ -2,10 +2,11 @@ import { decodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { KeyValue } from "../gen/kv.js";
 import { runAll } from "../mvcc/steps.js";
-import { StateFixture } from "../testing/state-fixture.js";
+import { StateFixture, text } from "../testing/state-fixture.js";
 import { PreviousValues } from "./previous-values.js";
 
 const KEYS = 1_000;
+const KEYS_PER_TXN = 250;
 const VALUE_BYTES = 300;
 
 /** Deletes keys that were written in a scattered order. The cache holds two blocks, and each read gets new memory. */
@@ -14,7 +15,8 @@ function deleteScatteredKeys() {
   const { store, backend } = fixture;
   for (let i = 0; i < KEYS; i++) {
     const key = `k${(i * 389) % KEYS}`;
-    fixture.put(key, key.padEnd(VALUE_BYTES));
+    store.put(key, { value: text(key.padEnd(VALUE_BYTES)), lease: 0n });
+    if ((i + 1) % KEYS_PER_TXN === 0) store.endTransaction();
   }
   backend.commit();
   const get = backend.get.bind(backend);
@@ -34,6 +36,7 @@ describe("PreviousValues.read()", () => {
       changes.map(({ key }) => key),
     );
     expect(store.reads.readBytes - readBytes).toBeLessThan(2 * store.log.bytes);
+    expect(store.reads.counts.blocking).toBeLessThan(KEYS / 10);
     const buffers = [...new Set(previous.values.map((bytes) => bytes?.buffer))];
     const heldBytes = buffers.reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0);
     expect(heldBytes).toBeLessThan(2 * KEYS * VALUE_BYTES);

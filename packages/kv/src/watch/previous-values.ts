@@ -70,7 +70,10 @@ export class PreviousValues {
       this.values.push(undefined);
       return 1;
     });
-    const order = yield* sortPositions(mains);
+    const order = yield* sortPositions(
+      count,
+      (a, b) => (mains[a] ?? 0) - (mains[b] ?? 0) || (subs[a] ?? 0) - (subs[b] ?? 0),
+    );
     const { revision } = this.#changeAt(start);
     const locate = (rank: number): Revision | undefined => {
       const at = order[rank] ?? 0;
