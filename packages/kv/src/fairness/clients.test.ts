@@ -68,6 +68,15 @@ describe("Clients", () => {
     expect(run(10, unevenConnections)).toBe(false);
   });
 
+  it("counts a client as light although each of its rare gets is slow", () => {
+    const fixture = new ClientsFixture();
+    for (let i = 0; i < 60; i++) {
+      fixture.nowMs += 10;
+      fixture.admit("a:1", Lane.get).measure(() => (fixture.nowMs += 0.2));
+    }
+    expect(fixture.fairness.clients.hasLightClient).toBe(true);
+  });
+
   it("forgets an idle connection, unless it still holds an answer", () => {
     const fixture = new ClientsFixture();
     const [idle, holding] = [fixture.admit("a:1", Lane.get), fixture.admit("a:2", Lane.get)];

@@ -3,7 +3,7 @@ import type { Clock, Counter } from "@sagong/base";
 import { EncodedMessage } from "@sagong/rpc";
 import type { Caller } from "../authentication/authenticator.js";
 import { StoreError } from "../errors/store-error.js";
-import type { Client, Connection, Flow, Lane } from "./client.js";
+import { type Client, type Connection, type Flow, Lane } from "./client.js";
 import { type LoadTable, MS_COST, REQUEST_COST } from "./load-table.js";
 
 /** The accounts of all clients. */
@@ -107,7 +107,8 @@ export class Ticket {
       keys.sentBytes += sentBytes;
     }
     const cost = busyMs * MS_COST + sentBytes;
-    this.#ledger.addCost(this.client, this.flow, cost);
+    // A rare request runs on cold caches. Its time would make a light client look heavy.
+    this.#ledger.addCost(this.client, this.flow, this.lane === Lane.range ? cost : sentBytes);
     this.workCost += cost;
   }
 
