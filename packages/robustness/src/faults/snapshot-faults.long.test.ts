@@ -10,6 +10,7 @@ describe("SNAPSHOT_FAULTS", () => {
     async (fault) => {
       const { events, violations } = await worker.run({
         seed: 1,
+        conditions: "plain",
         members: 3,
         safetyMs: 10_000,
         flags: { snapshotCount: 100, snapshotCatchUpEntries: 50 },

@@ -110,6 +110,7 @@ export class Cluster implements SimulatedCluster {
 function scaledLimits(random: Random, { valueBytes }: ClusterConditions): StoreLimits {
   return {
     ...STORE_LIMITS,
+    tableCacheBytes: randomBelow(random, 128 * KIB),
     indexCacheBytes: MIB,
     directoryCacheBytes: 16 * KIB,
     fetchedBytesMax: Math.max(MIB, 4 * valueBytes),

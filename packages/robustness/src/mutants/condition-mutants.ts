@@ -1,4 +1,5 @@
 /** Mistakes that do harm only on a slow link, on a slow disk, or with much data. */
+import { SHORT_LOG } from "./mutant-hints.js";
 import type { Mutant } from "./mutant.js";
 
 const CONNECTION = "packages/rpc/src/http2/connection";
@@ -12,6 +13,33 @@ export const CONDITION_MUTANTS: readonly Mutant[] = [
     edits: [{ find: "isBulk(message) ? this.#bulk : this.#control", replace: "this.#bulk" }],
     expects: ["no-election-without-fault"],
     hints: { conditions: "calm", seed: 9 },
+  },
+  {
+    name: "snapshot-sent-slowly",
+    class: "own: conditions",
+    mistake: "a leader pauses after each chunk of a snapshot, so that the link is mostly idle",
+    file: "packages/raft/src/transport/outgoing-snapshot.ts",
+    edits: [
+      {
+        find: "const chunk = await this.#read();",
+        replace: "await delay(this.#options.clock, RETRY_MS); const chunk = await this.#read();",
+      },
+    ],
+    expects: ["catch-up-at-link-speed"],
+    hints: {
+      conditions: "drawn",
+      members: 3,
+      flags: SHORT_LOG,
+      schedule: [
+        {
+          fault: "blackhole-until-snapshot",
+          atMs: 1_500,
+          durationMs: 3_000,
+          parameters: { afterMs: 1 },
+        },
+      ],
+      seed: 23,
+    },
   },
   {
     name: "windows-never-grow",

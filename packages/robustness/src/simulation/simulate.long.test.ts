@@ -33,8 +33,11 @@ describe("simulate()", () => {
   it(
     "produces an identical run for the same seed, wherever it runs",
     async () => {
-      for (const seed of [1, 2]) {
-        const options = { seed, safetyMs: 10_000 };
+      for (const [seed, conditions] of [
+        [1, "plain"],
+        [9, "drawn"],
+      ] as const) {
+        const options = { seed, conditions, safetyMs: 10_000 };
         const first = await simulate(options);
         expect((await simulate({ ...options, keepEvents: 1_000 })).digest).toBe(first.digest);
         expect((await worker.run(options))[SAME_IN_BUILD]).toBe(first[SAME_IN_BUILD]);

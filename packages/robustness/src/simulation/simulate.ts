@@ -46,7 +46,7 @@ import type { RunConditions, SimulateOptions, SimulationResult } from "./simulat
 const SAFETY_MS = 240_000;
 const START_MS = 10_000;
 /** Plain runs are the cheapest, and their tiny limits reach the most code. */
-const RUN_WEIGHTS: Readonly<Record<RunConditions, number>> = { plain: 1, drawn: 0, calm: 0 };
+const RUN_WEIGHTS: Readonly<Record<RunConditions, number>> = { plain: 6, drawn: 2, calm: 2 };
 /** An election and the two requests of the progress checker take about as long as three writes. */
 const PROGRESS_WRITES = 3;
 /** Cluster sizes to pick from. Most runs get three members. */
