@@ -67,8 +67,11 @@ export const CONDITION_MUTANTS: readonly Mutant[] = [
     mistake: "each previous value for a watcher keeps the whole block from which it was read",
     file: "packages/kv/src/watch/previous-values.ts",
     edits: [
-      { find: "UNSORTED_CHANGES_MAX = 32", replace: "UNSORTED_CHANGES_MAX = Infinity" },
-      { find: "VIEWS_MAX = 8", replace: "VIEWS_MAX = Infinity" },
+      {
+        find: "this.#keep(store.log.bytesAt(previous))",
+        replace:
+          "((block) => block.at(block.find(previous.main, previous.sub)))(store.log.blockFrom(previous))",
+      },
     ],
     expects: ["bounded-memory"],
     hints: { conditions: "calm" },
