@@ -57,14 +57,18 @@ export function createPeerLeaseService(leases: PeerLeases): ServiceImplementatio
   });
 }
 
-/** `channel` leads to the peer port of the other member. */
+/**
+ * `channel` leads to the peer port of the other member. `keysTimeoutMs` applies to answers with a
+ * lease's keys, which may take seconds on a slow link.
+ */
 export function createPeerLeaseClient(
   channel: Channel,
-  options: { readonly timeoutMs: number },
+  { timeoutMs, keysTimeoutMs }: { readonly timeoutMs: number; readonly keysTimeoutMs: number },
 ): PeerLeases {
   const { renew, timeToLive } = PeerLeaseService.methods;
   return {
-    renew: (request) => channel.unary(renew, request, options),
-    timesOf: (request) => channel.unary(timeToLive, request, options),
+    renew: (request) => channel.unary(renew, request, { timeoutMs }),
+    timesOf: (request) =>
+      channel.unary(timeToLive, request, { timeoutMs: request.keys ? keysTimeoutMs : timeoutMs }),
   };
 }

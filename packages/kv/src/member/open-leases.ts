@@ -80,7 +80,8 @@ export function openLeases(
   const own = new LocalLeases(expiry);
   const peer = (id: bigint): PeerLeases | undefined => {
     const channel = channels.to(id);
-    return channel && createPeerLeaseClient(channel, { timeoutMs: electionTimeoutMs });
+    const timeouts = { timeoutMs: electionTimeoutMs, keysTimeoutMs: timeoutMs };
+    return channel && createPeerLeaseClient(channel, timeouts);
   };
   const { memberId } = identity;
   return {
