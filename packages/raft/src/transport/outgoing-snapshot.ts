@@ -115,6 +115,8 @@ class OutgoingSnapshot {
       const header = { ...this.#options.header, resumed: isResumed };
       const first = call.send({ header, data: new Uint8Array(0), last: false });
       first.catch(() => {}); // The responses then end, too, with the reason.
+      // Only a resumed transfer must first learn how much the peer has.
+      if (!isResumed) writing = this.#write(call, stream);
       for await (const { isProgress, receivedBytes } of call.responses) {
         if (!isProgress) return;
         this.#confirm(receivedBytes);

@@ -164,8 +164,8 @@ describe("a snapshot transfer between two members", () => {
       }
     };
     await start();
-    await sender.sendSnapshot(snapshot(chunks(100, () => read++)), never);
-    expect(taken).toBe(100);
+    await sender.sendSnapshot(snapshot(chunks(400, () => read++)), never);
+    expect(taken).toBe(400);
     expect(ahead).toBeLessThanOrEqual(WINDOW_BYTES / CHUNK_BYTES);
   });
 

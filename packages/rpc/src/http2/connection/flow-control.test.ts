@@ -144,6 +144,17 @@ describe("ServerConnection: receiving", () => {
     expect(client.data(1, 16_384).goaway).toBe(ErrorCode.flowControlError);
   });
 
+  it("expectBulk() lets an open stream fill half of the connection's window", () => {
+    const client = new RawClient().open().request(1, { endStream: false });
+    const value = DEFAULT_LIMITS.connectionWindow / 2;
+    client.connection.expectBulk();
+    expect(client.read().frames.at(-1)).toMatchObject({ settings: [{ id: 4, value }] });
+    for (let sent = 0; sent < value; sent += 16_384) client.data(1, 16_384);
+    expect(client.connection.isOpen(1)).toBe(true);
+    client.data(1, 1);
+    expect(client.connection.isOpen(1)).toBe(false);
+  });
+
   it("§6.9.1: reading content grows the stream and connection windows in large steps", () => {
     const client = new RawClient({ connectionWindow: streamWindow }).open();
     client.request(1, { endStream: false });

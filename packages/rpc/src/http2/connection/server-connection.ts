@@ -76,6 +76,11 @@ export class ServerConnection extends Connection<ServerState> {
     this.state.shutdown();
   }
 
+  /** Enlarges the streams' windows at once. Measuring the link first would cost round trips. */
+  expectBulk(): void {
+    if (!this.isClosed) this.state.expectBulk();
+  }
+
   /** Reads the client's connection preface (RFC 9113 §3.4). */
   protected readPreface(bytes: Uint8Array): Uint8Array {
     if (this.#prefaceLength === PREFACE.length) return bytes;

@@ -110,6 +110,13 @@ export class ServerState extends ConnectionState<ServerEvent> {
     return 0;
   }
 
+  /** Gives the streams the largest window that needs nothing from the budget. */
+  expectBulk(): void {
+    const { estimator, limits } = this;
+    estimator.windowBytes = Math.max(estimator.windowBytes, limits.connectionWindow >> 1);
+    this.followLink(estimator.windowBytes);
+  }
+
   protected endLocal(stream: Stream): void {
     stream.isLocalEnded = true;
     // §8.1: the rest of the request is not needed, so the client should stop sending it.

@@ -142,6 +142,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
     if (this.#isAdmitted || !admit) return;
     this.#isAdmitted = true;
     this.requestBytesMax = admit();
+    this.connection.expectBulk();
+    this.wake();
   }
 
   wake(): void {
