@@ -42,7 +42,7 @@ export interface DatabaseFiles {
    * Rejects if the file exists. Like a removal, the new name becomes durable at the next
    * `syncNames`.
    */
-  create(name: string, options?: { readonly isReadSoon: boolean }): Promise<DatabaseFile>;
+  create(name: string): Promise<DatabaseFile>;
   open(name: string): Promise<DatabaseFile>;
   /** A missing file is not an error. */
   remove(name: string): Promise<void>;

@@ -226,7 +226,7 @@ export class DiskIndexFiles implements IndexFiles {
   async #writeChunks(file: IndexFile, chunks: readonly Uint8Array[]): Promise<void> {
     const bytes = totalByteLength(chunks);
     if (!this.#fits(bytes)) return this.#setHeld(file, true);
-    file.handle ??= await this.#folder.create(nameOf(file.number), { isReadSoon: true });
+    file.handle ??= await this.#folder.create(nameOf(file.number));
     this.onProgress();
     await file.handle.write(chunks, file.writtenBytes);
     this.space?.recordWrite(bytes);

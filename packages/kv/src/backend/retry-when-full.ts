@@ -16,8 +16,8 @@ export function retryWhenFull(files: DatabaseFiles, makeRoom: () => Promise<void
     open: (name) => files.open(name),
     remove: (name) => files.remove(name),
     syncNames: () => files.syncNames(),
-    create: async (name, options) => {
-      const file = await retry(() => files.create(name, options));
+    create: async (name) => {
+      const file = await retry(() => files.create(name));
       return {
         sizeBytes: file.sizeBytes,
         write: (parts, position) => retry(() => file.write(parts, position)),
