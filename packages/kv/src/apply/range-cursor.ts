@@ -107,8 +107,8 @@ export class RangeCursor {
   readonly #generation: number;
   #stepKeys = 0;
   #stepBytes = 0;
-  /** Whether the disk counted as slow when the step began, so that the step has had a dry run. */
-  #wasSlow = false;
+  /** The store's count of blocking reads when the step began. */
+  #blockingBefore = 0;
 
   /** The pairs go to `writer`, as fields with the tag `tag`. */
   constructor(
@@ -156,7 +156,7 @@ export class RangeCursor {
    */
   step(): boolean {
     this.#stepKeys = this.#stepBytes = 0;
-    this.#wasSlow = this.#store.reads.isSlow;
+    this.#blockingBefore = this.#store.reads.counts.blocking;
     try {
       this.#checkAfterSnapshot();
       if (this.#next !== undefined) this.#visit(this.#next);
@@ -253,7 +253,9 @@ export class RangeCursor {
 
   /** Counts one more key for this step. Returns false if the step has no room for it. */
   #tryCountKey(): boolean {
-    if (!this.#wasSlow && this.#store.reads.isSlow) return false;
+    const { isSlow, counts } = this.#store.reads;
+    // The step has had no dry run, or has passed its end. The next one fetches the rest.
+    if (isSlow && this.#stepKeys > 0 && counts.blocking > this.#blockingBefore) return false;
     return this.#stepKeys++ < STEP_KEYS && this.#stepBytes < STEP_BYTES;
   }
 
