@@ -6,11 +6,6 @@ import { moveCommandToFront } from "./commands/command-first.js";
 import { useCompileCache } from "./compile-cache.js";
 
 const words = moveCommandToFront(process.argv.slice(2));
-// A thread of libuv's pool waits for one read at a time, and cloud disks serve many at once. The loader of
-// an older Node.js has started the pool already, so the variable would be ignored.
-if (words[0] === "store" && Number.parseInt(process.versions.node, 10) >= 26) {
-  process.env["UV_THREADPOOL_SIZE"] ??= "16";
-}
 const { atStart } = heapFlags(words, process.versions.node, process.execArgv.join(" "));
 if (atStart.length > 0) {
   const { setFlagsFromString } = await import("node:v8");

@@ -6,7 +6,6 @@ export { isLogDraining, streamLogger } from "./stream-logger.js";
 export { RotatingLogFile, type LogFileRotation } from "./rotating-log-file.js";
 export { heapLimitBytes } from "./heap-limit.js";
 export { memoryLimitBytes } from "./memory-limit.js";
-export { threadPoolSize } from "./thread-pool-size.js";
 export { logStalls } from "./log-stalls.js";
 export { installCommand } from "./install-command.js";
 export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.js";

@@ -13,7 +13,6 @@ import {
   memoryLimitBytes,
   registerFileMetrics,
   registerProcessMetrics,
-  threadPoolSize,
 } from "@sagong/base/real";
 import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
@@ -197,10 +196,7 @@ class Store implements RunningStore {
       logger,
       randomSeed: this.#randomSeed,
       heapBytes: this.#heapBytes,
-      storeLimits: {
-        ...limitsForMemory(this.#memoryBytes, this.#heapBytes),
-        poolThreads: threadPoolSize(),
-      },
+      storeLimits: limitsForMemory(this.#memoryBytes, this.#heapBytes),
       jobThread: this.#jobThread,
       jwtKeys,
       source: this.#source,

@@ -76,7 +76,7 @@ export class DiskReads {
   ) {
     this.#clock = clock;
     this.#speed = new DiskSpeed(limits, backend);
-    this.#queue = new FetchQueue(clock, limits.poolThreads);
+    this.#queue = new FetchQueue(clock);
     this.#fetched = new PageCache(limits.fetchedBytesMax);
     this.#wantedBytesMax = limits.fetchedBytesMax / 2;
     this.#dryRunMsMax = limits.dryRunMsMax;

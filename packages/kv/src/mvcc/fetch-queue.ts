@@ -2,10 +2,10 @@
 import type { Clock } from "@sagong/base";
 
 /**
- * Reads that queue in libuv's pool, so that no thread waits for the event loop. The pool works in
- * order, so a write or sync of the log finds at most this many before it.
+ * Two for each thread of libuv's pool, so that no thread waits for the event loop. The pool works in
+ * order, so a write or sync of the log finds at most four reads queued before it.
  */
-const QUEUED_MAX = 4;
+const RUNNING_MAX = 8;
 const WAITING_MAX = 16_384;
 
 interface Task {
@@ -16,14 +16,12 @@ interface Task {
 
 export class FetchQueue {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #runningMax: number;
   readonly #urgent: Task[] = [];
   readonly #others: Task[] = [];
   readonly #running = new Set<Task>();
 
-  constructor(clock: Pick<Clock, "monotonicMs">, threads: number) {
+  constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
-    this.#runningMax = threads + QUEUED_MAX;
   }
 
   get isFull(): boolean {
@@ -40,7 +38,7 @@ export class FetchQueue {
   run(read: () => Promise<void>, isUrgent: boolean): Promise<void> {
     return new Promise((resolve) => {
       (isUrgent ? this.#urgent : this.#others).push({ read, resolve, startedMs: 0 });
-      if (this.#running.size < this.#runningMax) void this.#work();
+      if (this.#running.size < RUNNING_MAX) void this.#work();
     });
   }
 

@@ -12,8 +12,6 @@ export interface StoreLimits {
   readonly directoryCacheBytes: number;
   /** Maximum size of the pages and blocks that were read ahead, and are not used yet. */
   readonly fetchedBytesMax: number;
-  /** Number of threads in libuv's pool, which reads ahead. */
-  readonly poolThreads: number;
   /** The store reads ahead once slow reads have blocked it for this long (disk-speed.ts). */
   readonly blockedMsMax: number;
   /** A dry run cannot pause, and one transaction may have thousands of ranges. */
@@ -41,7 +39,6 @@ export const STORE_LIMITS: StoreLimits = {
   indexCacheBytes: 512 * MIB,
   directoryCacheBytes: 512 * MIB,
   fetchedBytesMax: 32 * MIB,
-  poolThreads: 4,
   blockedMsMax: 4,
   dryRunMsMax: 20,
   slowFetches: 4_096,
