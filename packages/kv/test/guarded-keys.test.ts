@@ -194,9 +194,9 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
       plain.leaseGrant({ id, ttl: 60 }),
     ];
     // The lease is guarded even before a key is attached to it.
-    for (const call of calls()) await expect(call).rejects.toMatchObject(DENIED);
+    await Promise.all(calls().map((call) => expect(call).rejects.toMatchObject(DENIED)));
     await known.put({ key: bytes(SECRET), lease: id });
-    for (const call of calls()) await expect(call).rejects.toMatchObject(DENIED);
+    await Promise.all(calls().map((call) => expect(call).rejects.toMatchObject(DENIED)));
     const ids = async (client: EtcdClient) => (await client.leaseLeases()).leases.map((l) => l.id);
     expect(await ids(plain)).not.toContain(id);
     expect(await ids(known)).toContain(id);

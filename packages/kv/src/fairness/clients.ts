@@ -28,11 +28,11 @@ export interface RecentLoad {
 const PERIOD_MS = 100;
 /** A client or flow is light if another one has cost this many times as much in a period. */
 const LIGHT_FACTOR = 8;
-/** All of them are light in a period that has cost less than this. */
+/** All clients and flows are light in a period that has cost less than this. */
 const CALM_COST = 256 * 1024;
-/** A light one counts after this many periods, so single calls and a flood's stragglers do not. */
+/** A light client or flow counts after this many periods, so single calls and a flood's stragglers do not. */
 const LIGHT_PERIODS = 4;
-/** It counts for this long after its last request. */
+/** A light client or flow counts for this long after its last request. */
 const LIGHT_MS = 1_000;
 /** A connection is forgotten after one or two such times without a request. */
 const IDLE_MS = 1_000;
