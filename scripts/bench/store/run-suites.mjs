@@ -4,7 +4,6 @@
  * by round. This class owns the clusters and the generator's process, and stops them at the end.
  */
 import { Cluster, freePorts } from "../shared/clusters.mjs";
-import { createSlowPlaces } from "../shared/slow-places.mjs";
 import { LoadGeneratorProcess } from "./generator.mjs";
 import { SUITE_FLAGS } from "./loads/load.mjs";
 
@@ -35,7 +34,7 @@ export class Bench {
   #clusters = [];
   /** @type {LoadGeneratorProcess | undefined} */
   #generator;
-  /** @type {ReturnType<typeof createSlowPlaces> | undefined} */
+  /** @type {ReturnType<typeof import("../shared/slow-places.mjs").createSlowPlaces> | undefined} */
   #slowPlaces;
   #isEnding = false;
 
@@ -89,7 +88,11 @@ export class Bench {
     const { suite = "", conditions } = loads[0] ?? {};
     const folder = `${this.#folder}/${suite}-${members}`;
     try {
-      this.#slowPlaces = conditions && createSlowPlaces(conditions, { members, folder });
+      if (conditions) {
+        // Imported late: it needs the build of the folder `test`, which `npm test` skips.
+        const { createSlowPlaces } = await import("../shared/slow-places.mjs");
+        this.#slowPlaces = createSlowPlaces(conditions, { members, folder });
+      }
       for (const kind of this.#kinds) await this.#start(kind, { members, suite, folder });
       for (const load of loads) {
         await this.#runOrRecordFailure(`${load.name}, ${members} members`, () =>
