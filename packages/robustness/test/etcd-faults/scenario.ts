@@ -166,7 +166,10 @@ export class Scenario {
     const { members } = this.cluster;
     await this.waitUntil("all members have applied the same entries", () => {
       const index = this.cluster.leader?.raftStatus()?.lastIndex ?? -1;
-      return members.every((one) => one.failure || one.appliedDigest()?.index === index);
+      const working = members.filter((one) => !one.failure);
+      // A digest starts reads of the disk. They are events, each of which would cause another digest.
+      if (working.some((one) => one.raftStatus()?.appliedIndex !== index)) return false;
+      return working.every((one) => one.appliedDigest()?.index === index);
     });
     for (const member of members) deepStrictEqual(member.failure, undefined);
     // All digests come first, because the leader may apply an entry of its own during a read.
