@@ -3,9 +3,10 @@
  * Loads on slow links and disks. Elections and failed requests are figures here, and do not repeat
  * the run.
  */
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import { prefixEnd } from "@sagong/base";
 import { RangeRequest } from "@sagong/kv/client";
 import { startAndRead } from "../../shared/first-answer.mjs";
@@ -222,13 +223,17 @@ function deleteAndWatch(endpoint, prefix, { say }) {
   });
 }
 
-/** @param {string} url @param {AbortSignal} signal */
+/**
+ * curl takes the times, because this process pauses while it decodes the events.
+ * @param {string} url
+ * @param {AbortSignal} signal
+ */
 async function findSlowestAnswer(url, signal) {
   let slowestMs = 0;
   while (!signal.aborted) {
-    const began = performance.now();
-    await (await fetch(url)).text();
-    slowestMs = Math.max(slowestMs, performance.now() - began);
+    const words = ["-sS", "--noproxy", "*", "-o", "/dev/null", "-w", "%{time_total}", url];
+    const { stdout } = await promisify(execFile)("curl", words);
+    slowestMs = Math.max(slowestMs, 1_000 * Number(stdout));
     await sleep(LIVEZ_PAUSE_MS);
   }
   return slowestMs;
