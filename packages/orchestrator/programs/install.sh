@@ -147,9 +147,11 @@ unpack() {
 }
 
 # Both paths lead through the link. Sagong starts its components and writes its service with them.
+# Under the name etcd, the program is the store.
 write_launcher() {
   quoted=$(printf %s "$home/current" | sed "s/'/'\\\\''/g")
-  printf '%s\n' '#!/bin/sh' "$MARK" "exec '$quoted/node' '$quoted/bin/sagong.mjs' \"\$@\"" >"$launcher.new"
+  printf '%s\n' '#!/bin/sh' "$MARK" 'case ${0##*/} in etcd) sagong_name=etcd ;; *) sagong_name=sagong ;; esac' \
+    "exec '$quoted/node' '$quoted/bin/'\$sagong_name.mjs \"\$@\"" >"$launcher.new"
   chmod 755 "$launcher.new"
   mv -f "$launcher.new" "$launcher"
 }

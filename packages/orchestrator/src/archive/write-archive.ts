@@ -47,7 +47,7 @@ export const NODE_PACKAGES_FILE = "node-packages";
 const INSTALLER = new URL("../../programs/install.sh", import.meta.url);
 const LAUNCHER = new URL("../../programs/sagong.sh", import.meta.url);
 const PROGRAMS = ["sagong", "node", "install.sh"];
-const RELEASE_FILE = /^sagong-(.+?)(?:-linux-\w+)?\.(?:tar\.gz|tgz|cdx\.json)$/;
+const RELEASE_FILE = /^sagong-(.+?)(?:-linux-\w+)?\.(?:tar\.gz|oci\.tar|tgz|cdx\.json)$/;
 /** The time of all files, as in npm's packages. GNU tar warns about the time 0. */
 const MTIME_SECONDS = 499_162_500;
 
@@ -63,9 +63,11 @@ export async function writeArchive({
 }: ArchiveOptions): Promise<string> {
   const name = `sagong-${SAGONG_VERSION}-linux-${node.arch}`;
   const archive = join(folder, `${name}.tar.gz`);
+  const starter = Buffer.from(`import "../dist/${program.entry}";\n`);
   const files = new Map<string, string | Buffer>([
     ...programFiles({ ...program, arch: node.arch }),
-    ["bin/sagong.mjs", Buffer.from(`import "../dist/${program.entry}";\n`)],
+    ["bin/sagong.mjs", starter],
+    ["bin/etcd.mjs", starter],
     ["sagong", fileURLToPath(LAUNCHER)],
     ["install.sh", fileURLToPath(INSTALLER)],
     ["node", node.path],
