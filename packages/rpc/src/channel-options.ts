@@ -5,7 +5,7 @@ import type { TlsProtocol } from "./tls-protocol.js";
 import type { Transport } from "./transport.js";
 
 export interface ChannelOptions {
-  /** `http://host:port`, `https://host:port` or `unix:/path/of/socket`. */
+  /** `http://host:port`, `https://host:port`, `unix:/path/of/socket` or `unix://relative/path`. `unixs:` adds TLS. */
   readonly endpoint: string;
   /** Default: `DEFAULT_TRANSPORT`. */
   readonly transport?: Transport | undefined;
@@ -69,10 +69,12 @@ export interface Endpoint {
 
 /** Throws `TypeError` if the endpoint has none of the three forms. */
 export function parseEndpoint(endpoint: string): Endpoint {
-  if (endpoint.startsWith("unix:/")) {
-    const path = endpoint.slice("unix:".length).replace(/^\/{2,}/, "/");
+  if (/^unixs?:\//.test(endpoint)) {
+    // The URL `unix://a:1` names the socket `a:1` in the working directory, as in etcd.
+    const path = endpoint.replace(/^unixs?:(?:\/\/)?/, "");
     const host = NAME_FOR_ADDRESSES;
-    return { isTls: false, host, port: 0, authority: host, serverName: host, ipVersion: 0, path };
+    const isTls = endpoint.startsWith("unixs:");
+    return { isTls, host, port: 0, authority: host, serverName: host, ipVersion: 0, path };
   }
   const url = new URL(endpoint);
   if (url.protocol !== "http:" && url.protocol !== "https:") {

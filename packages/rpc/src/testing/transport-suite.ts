@@ -3,7 +3,7 @@
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import type { Channel } from "../channel.js";
 import { createChannel } from "../create-channel.js";
@@ -64,6 +64,19 @@ export function transportSuite(client: Transport): void {
         const server = createServer({ services: [healthService], transport });
         await server.listen({ host: "", port: 0, path });
         const channel = createChannel({ endpoint: `unix:${path}`, transport: client });
+        expect(await channel.unary(check, REQUEST)).toEqual({ status: 1 });
+        await channel.close();
+        await server.close(10);
+        rmSync(folder, { recursive: true });
+      });
+
+      it("connects with TLS to a Unix socket that has a relative path", async () => {
+        const folder = mkdtempSync(join(tmpdir(), "sagong-socket-"));
+        const path = relative(process.cwd(), join(folder, "a:1"));
+        const server = createServer({ services: [healthService], transport, tls: LOCALHOST });
+        await server.listen({ host: "", port: 0, path });
+        const tls = { ca: LOCALHOST.cert };
+        const channel = createChannel({ endpoint: `unixs://${path}`, transport: client, tls });
         expect(await channel.unary(check, REQUEST)).toEqual({ status: 1 });
         await channel.close();
         await server.close(10);

@@ -63,8 +63,7 @@ export function connectSocket(
     return socket;
   }
   const socket = connectTls({
-    host,
-    port,
+    ...(path === undefined ? { host, port } : { path }),
     ALPNProtocols: ["h2"],
     servername: serverName,
     checkServerIdentity: (_name, certificate) => verifyServerIdentity(host, certificate, tls),
