@@ -111,7 +111,7 @@ describe("users", () => {
     expect(await get(channel, "open", unknown)).toBe("invalid auth token");
   });
 
-  it("are authorized on every method, and anonymous callers may only list members", async () => {
+  it("are authorized on every method, and anonymous callers may only list members and ask whether they must log in", async () => {
     const channel = await start(1);
     await addUsers(channel);
     await channel.unary(auth.authEnable, {});
@@ -120,6 +120,7 @@ describe("users", () => {
     const calls = {
       members: (metadata: Metadata) =>
         channel.unary(ClusterService.methods.memberList, { linearizable: false }, { metadata }),
+      authStatus: (metadata: Metadata) => channel.unary(auth.authStatus, {}, { metadata }),
       status: (metadata: Metadata) => channel.unary(maintenance.status, {}, { metadata }),
       hash: (metadata: Metadata) => channel.unary(maintenance.hash, {}, { metadata }),
       defragment: (metadata: Metadata) => channel.unary(maintenance.defragment, {}, { metadata }),
@@ -135,6 +136,7 @@ describe("users", () => {
     const forRoot = ["user name is empty", "permission denied", "ok"];
     expect(seen).toEqual({
       members: ["ok", "ok", "ok"],
+      authStatus: ["ok", "ok", "ok"],
       status: forUsers,
       hash: forRoot,
       defragment: forRoot,

@@ -45,8 +45,7 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
       })),
     ),
   },
-  // etcd sends no header in this response, nor in the response to a leadership transfer.
-  { weight: 1, arbitrary: fc.constant(comparedStep(maintenance.defragment, {}, () => ({}))) },
+  { weight: 1, arbitrary: fc.constant(callStep(maintenance.defragment, {})) },
   {
     weight: 1,
     arbitrary: fc.constant(comparedStep(maintenance.hash, {}, ({ header }) => ({ header }))),
@@ -61,6 +60,7 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
     ),
   },
   { weight: 1, arbitrary: fc.constant(snapshotStep()) },
+  // etcd sends no header in the response to a leadership transfer.
   {
     weight: 2,
     arbitrary: fc

@@ -42,11 +42,32 @@ describe("checkAdd()", () => {
     expect(() => checkAdd(view(members), NEW)).toThrow("not enough started members");
   });
 
-  it("rejects the change while a voter is down or has only just connected", () => {
+  it("rejects the change while one of three voters is down or has only just connected", () => {
     for (const ms of [undefined, 4_999]) {
       const connectedMs = (id: bigint): number | undefined => (id === 3n ? ms : 60_000);
       expect(() => checkAdd(view(THREE, { connectedMs }), NEW)).toThrow("unhealthy cluster");
     }
+  });
+
+  it.each([
+    { voters: 2, downMax: 0 },
+    { voters: 4, downMax: 1 },
+    { voters: 5, downMax: 1 },
+    { voters: 7, downMax: 2 },
+  ])("accepts a new member while up to $downMax of $voters voters are down", (given) => {
+    const members = Array.from({ length: given.voters }, (_, i) => member(BigInt(i + 1)));
+    const add = (down: number, isLearner: boolean): void => {
+      const connectedMs = (id: bigint) => (id > given.voters - down ? undefined : 60_000);
+      checkAdd(view(members, { connectedMs }), { ...NEW, isLearner });
+    };
+    for (const isLearner of [false, true]) {
+      add(given.downMax, isLearner);
+      expect(() => add(given.downMax + 1, isLearner)).toThrow("unhealthy cluster");
+    }
+  });
+
+  it.each(["unix://peer:1", "unixs:///run/peer.sock"])("accepts the socket %s", (url) => {
+    expect(() => checkAdd(view(THREE), { ...NEW, peerUrls: [url] })).not.toThrow();
   });
 
   it("rejects invalid URLs, another member's URLs and a second learner", () => {

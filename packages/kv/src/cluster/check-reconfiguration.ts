@@ -45,7 +45,10 @@ export function checkAdd(
     voters.length === 1 && started === 1 ? true : isMajority(started, voters.length + 1);
   const { isStrict, learnersMax } = view.rules;
   if (isStrict && !isLearner && !isEnough) throw new StoreError("tooFewStarted");
-  if (isStrict && !voters.every(({ id }) => isHealthy(view, id))) throw new StoreError("unhealthy");
+  // The healthy voters must be a majority without the new member, which may never start.
+  const healthy = voters.filter(({ id }) => isHealthy(view, id)).length;
+  const keepsMajority = voters.length === 1 || isMajority(healthy, voters.length + 1);
+  if (isStrict && !keepsMajority) throw new StoreError("unhealthy");
   checkUrlsAreFree(view.members, peerUrls);
   const learners = view.members.length - voters.length;
   if (isLearner && learners >= learnersMax) throw new StoreError("tooManyLearners");
@@ -114,10 +117,10 @@ function isMajority(some: number, all: number): boolean {
   return some >= Math.floor(all / 2) + 1;
 }
 
-/** Accepts the same URLs as etcd: http or https, a host with a port, and nothing after it. */
+/** Accepts the same URLs as etcd: a host with a port and nothing after it, or a Unix socket. */
 function checkUrls(urls: readonly string[]): void {
   const isGood = (text: string): boolean =>
-    /^https?:\/\/[^/?#@]+:\d{1,5}$/.test(text) && URL.canParse(text);
+    /^(?:https?:\/\/[^/?#@]+:\d{1,5}|unixs?:\/\/[^?#@]+)$/.test(text) && URL.canParse(text);
   if (urls.length === 0 || !urls.every(isGood)) throw new StoreError("invalidMemberUrls");
 }
 

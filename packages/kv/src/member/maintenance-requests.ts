@@ -217,9 +217,9 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return { header, version: `${CLUSTER_VERSION.major}.${CLUSTER_VERSION.minor}` };
   }
 
-  /** Does nothing: LevelDB compacts its data while the member serves requests. */
+  /** Does nothing: LevelDB compacts its data while the member serves requests. etcd sends no header here. */
   defragment(): DefragmentResponse {
-    return { header: this.#parts.header() };
+    return { header: undefined };
   }
 
   async hash(caller?: Caller): Promise<HashResponse> {

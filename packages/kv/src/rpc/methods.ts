@@ -68,7 +68,7 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
   ...methodAccessEntries(AuthService, {
     authEnable: auth.method,
     authDisable: auth.method,
-    authStatus: needsGuardedAccess("root"),
+    authStatus: needsGuardedAccess("none"), // A client asks this to learn whether it must log in.
     authenticate: openToAll("none"), // Receives a password and returns no keys.
     userAdd: auth.method,
     userGet: needsGuardedAccess("per-request"), // Every user may read their own user and roles.

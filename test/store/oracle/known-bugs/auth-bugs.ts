@@ -101,6 +101,15 @@ export const AUTH_BUGS: readonly KnownBug[] = [
       theirs === DENIED,
   },
   {
+    name: "etcd before 3.7 answers AuthStatus only for the role root",
+    goneIn: 7,
+    isMet: ({ step, ours, theirs }) =>
+      step?.kind === "call" &&
+      step.path === AuthService.methods.authStatus.path &&
+      typeof ours !== "string" &&
+      NOT_ADMITTED.has(theirs),
+  },
+  {
     // Sagong follows the release that it reports, 3.6.0. docs/store/security.md gives the reason.
     name: "etcd since 3.6.9 lists its members only after a login",
     goneIn: Number.POSITIVE_INFINITY,
