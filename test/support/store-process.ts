@@ -15,6 +15,9 @@ const READY_LIMIT_MS = 100_000;
 /** Number of characters that are kept from the end of the output. */
 const OUTPUT_CHARACTERS_MAX = 100_000;
 
+/** Log line of a member that listens, with or without a leader. Up to 0.2.0, it was the second one. */
+export const LISTENING: RegExp = /serving client traffic|ready to serve client requests/;
+
 export type Flags = Readonly<Record<string, string | number>>;
 
 /** Special environment of the process. Default: a normal child process. */
@@ -100,7 +103,7 @@ export class StoreProcess {
   async start(): Promise<void> {
     this.spawn();
     const isReady = await retryUntil(`${this.name} listens or ends`, READY_LIMIT_MS, async () => {
-      if (this.#output.includes("ready to serve client requests")) return true;
+      if (LISTENING.test(this.#output)) return true;
       if (!this.isRunning) return false;
       throw new Error(`${this.name} has said:\n${this.#output}`);
     });

@@ -34,7 +34,7 @@ describe("startStore()", () => {
     const two = { do: [{ get: "a" }, { get: "b" }] };
     await expect(store.client().txn(two)).rejects.toThrow("too many operations in txn request");
     await store.stop();
-    expect(records.map(({ message }) => message)).toContain("ready to serve client requests");
+    expect(records.map(({ message }) => message)).toContain("serving client traffic");
     await expect(startStore({ flags: { "max-txn-ops": 0 } })).rejects.toThrow(
       "Cannot start a store: --max-txn-ops is 0, expected a number from 1",
     );

@@ -23,7 +23,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@sagong/base";
-import { type Flags, StoreProcess } from "../../support/store-process.js";
+import { type Flags, LISTENING, StoreProcess } from "../../support/store-process.js";
 import { retryUntil } from "../../support/until.js";
 import type { ChaosNetwork } from "./network.js";
 import type { MemoryGroup } from "./surroundings/memory-group.js";
@@ -31,7 +31,6 @@ import { losePower, type PowerLoss } from "./surroundings/power-loss.js";
 import { type DiskSpeed, SystemFaultControl } from "./surroundings/surroundings.js";
 import { type Cause, findCausingFault, type InjectedFault } from "./trouble.js";
 
-const READY = "ready to serve client requests";
 /**
  * Timeout until a member is ready. A single member of a cluster is never ready; with a majority it
  * takes seconds.
@@ -169,7 +168,7 @@ export class ChaosMember {
       onOutput: (chunk) => {
         this.#log.write(chunk);
         // Searches the whole output, because a line may arrive in two parts.
-        running.isReady ||= process.output.includes(READY);
+        running.isReady ||= LISTENING.test(process.output);
       },
     });
     const running: RunningProcess = {

@@ -279,11 +279,16 @@ class Store implements RunningStore {
     }
     this.#isReady = true;
     this.#logger.info("enabled capabilities for version", { clusterVersion: ETCD_API_VERSION });
-    this.#logger.info("ready to serve client requests", {
+    const fields = {
       name,
       cluster: idText(clusterId),
       clientUrls: this.clientUrls.join(","),
       peerUrls: this.peerUrls.join(","),
+    };
+    this.#logger.info("serving client traffic", fields);
+    // Scripts wait for etcd's line, and then expect a leader and a complete list of members.
+    void parts.whenReady().then(() => {
+      if (this.#closed === undefined) this.#logger.info("ready to serve client requests", fields);
     });
   }
 

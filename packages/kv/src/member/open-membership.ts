@@ -14,6 +14,8 @@ export interface MembershipPart {
   onApplied(changes: readonly MemberChange[]): void;
   /** Publishes this member's client URLs as soon as there is a leader. Call it only once. */
   publish(clientUrls: readonly string[]): void;
+  /** Resolves when the cluster knows this member's client URLs. Never, if the member closes first. */
+  readonly announced: Promise<void>;
   /** Stops membership changes. `published` resolves after `signal` was aborted. */
   close(): void;
   published(): Promise<void>;
@@ -50,8 +52,12 @@ export function openMembership(
     timeoutMs,
   });
   let published = Promise.resolve();
+  let announce: (() => void) | undefined;
   return {
     changes,
+    announced: new Promise((resolve) => {
+      announce = resolve;
+    }),
     onApplied: (made) => {
       changes.onApplied(made);
       onMembers();
@@ -64,7 +70,7 @@ export function openMembership(
         clock,
         logger,
         signal,
-      });
+      }).then(() => (signal.aborted ? undefined : announce?.()));
     },
     close: () => changes.close(),
     published: () => published,

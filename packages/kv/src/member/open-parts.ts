@@ -37,6 +37,8 @@ export interface MemberParts extends Services {
   start(): Promise<void>;
   /** Publishes this member's client URLs as soon as there is a leader. Call it only once. */
   publish(clientUrls: readonly string[]): void;
+  /** Resolves when the member has published its client URLs and has caught up. Never rejects. */
+  whenReady(): Promise<unknown>;
   /** Called when the member was removed: clients that write must use other members. */
   leave(): void;
   /** Waits for an answer from each other voter, for at most two election timeouts. Never rejects. */
@@ -108,6 +110,7 @@ export function openParts(context: MemberContext): MemberParts {
       follower.start();
     },
     publish: (clientUrls) => membership.publish(clientUrls),
+    whenReady: () => Promise.all([membership.announced, consensus.startup.ended]),
     leave: () => consensus.proposals.leave(),
     pingVoters: () =>
       pingVoters({ ...context, ...state, memberId, channels }, 2 * config.electionTimeoutMs),
