@@ -169,7 +169,11 @@ function clientHttpHandler({
   const maxMessageBytes = 2 * maxRequestBytes + GRPC_OVERHEAD_BYTES;
   return {
     gateway: enableGrpcGateway
-      ? createJsonGateway(member.parts.services, { clock, maxMessageBytes })
+      ? createJsonGateway(member.parts.services, {
+          clock,
+          maxMessageBytes,
+          callsMax: config.maxConcurrentStreams,
+        })
       : undefined,
     ...(acceptWebsocket ? { sockets: { accept: acceptWebsocket, maxMessageBytes } } : {}),
     access: new WebAccess(config),
@@ -179,12 +183,19 @@ function clientHttpHandler({
 
 function createJsonGateway(
   services: readonly ServiceImplementation[],
-  { clock, maxMessageBytes }: { readonly clock: Clock; readonly maxMessageBytes: number },
+  {
+    clock,
+    ...limits
+  }: {
+    readonly clock: Clock;
+    readonly maxMessageBytes: number;
+    readonly callsMax: number | undefined;
+  },
 ): JsonGateway {
   return new JsonGateway({
     files: () => FILES.map((bytes) => FileDescriptorProto.decode(bytes)),
     channel: createMemoryChannel(services, { clock }),
-    maxMessageBytes,
+    ...limits,
   });
 }
 

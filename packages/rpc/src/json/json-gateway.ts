@@ -15,6 +15,7 @@ import type { HttpRequest, HttpResponse } from "../http/http-exchange.js";
 import type { LocalChannel } from "../memory/memory-channel.js";
 import type { MethodDescriptor, MethodKind } from "../message/method.js";
 import { type Metadata, RpcError, StatusCode } from "../status.js";
+import { AddressLimit } from "./address-limit.js";
 import { JsonFieldError, JsonMessages, type JsonObject } from "./json-messages.js";
 import { jsonObjects } from "./json-values.js";
 import { MessageSchemas } from "./message-schemas.js";
@@ -25,6 +26,8 @@ export interface JsonGatewayOptions {
   readonly channel: LocalChannel;
   /** Maximum size of one JSON object. A larger one is refused. */
   readonly maxMessageBytes: number;
+  /** Maximum number of concurrent calls from one address. Further calls wait. Default: no limit. */
+  readonly callsMax?: number | undefined;
 }
 
 type JsonMethod = MethodDescriptor<JsonObject, JsonObject>;
@@ -57,11 +60,13 @@ const METADATA_PREFIX = "grpc-metadata-";
 
 export class JsonGateway {
   readonly #options: JsonGatewayOptions;
+  readonly #limit: AddressLimit;
   /** The methods by their HTTP path. */
   #methods: ReadonlyMap<string, JsonMethod> | undefined;
 
   constructor(options: JsonGatewayOptions) {
     this.#options = options;
+    this.#limit = new AddressLimit(options.callsMax ?? Infinity);
   }
 
   /** Answers a request for `path`. Never rejects. */
@@ -76,7 +81,9 @@ export class JsonGateway {
       if (request.method !== "POST") {
         throw new RpcError(StatusCode.unimplemented, "Method Not Allowed");
       }
-      await this.#call(method, request, response);
+      await this.#limit.run(request.peer, request.signal, () =>
+        this.#call(method, request, response),
+      );
     } catch (error) {
       sendError(error, response);
     }
