@@ -1,9 +1,10 @@
 /** Tests the effects of flags on a running member from a client's point of view. */
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { encodeUtf8, silentLogger } from "@sagong/base";
+import { createLogger, encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createChannel } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -11,6 +12,7 @@ import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from
 import { KvService, PutRequest } from "../src/testing/index.js";
 
 let folder: string;
+let messages: string[];
 let store: RunningStore | undefined;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "sagong-flags-"));
@@ -25,7 +27,9 @@ async function start(...args: string[]): Promise<void> {
   const clients = `--listen-client-urls=unix://${folder}/client.sock`;
   const loaded = loadStoreConfig([...fixed, clients, ...args], {});
   if (loaded.kind !== "config") throw new Error(JSON.stringify(loaded));
-  const surroundings = { clock: realClock(), logger: silentLogger, randomSeed: 1 };
+  messages = [];
+  const logger = createLogger("warn", ({ message }) => messages.push(message));
+  const surroundings = { clock: realClock(), logger, randomSeed: 1 };
   store = await startStore(loaded.config, { ...surroundings, disk: memoryMemberDisk() });
 }
 
@@ -76,6 +80,28 @@ describe("a member with flags", () => {
       expect.arrayContaining(["nodes", "samples"]),
     ]);
     expect((await requestOverSocket("http.sock", "/debug/pprof/profile?seconds=301"))[0]).toBe(400);
+  });
+
+  it("makes a gateway call wait while its address has --max-concurrent-streams open calls", async () => {
+    await start("--max-concurrent-streams=1");
+    const events: string[] = [];
+    const socketPath = join(folder, "client.sock");
+    const watch = request({ socketPath, path: "/v3/watch", method: "POST" });
+    const [response] = await once(watch.end('{"create_request":{"key":"YQ=="}}'), "response");
+    const defragmented = requestOverSocket("client.sock", "/v3/maintenance/defragment", "{}");
+    void defragmented.then(() => events.push("answered"));
+    // Other routes are not limited. Without the limit, the earlier call would end before this one.
+    await requestOverSocket("client.sock", "/health");
+    events.push("watch ended");
+    response.destroy();
+    expect(await defragmented).toEqual([200, "{}"]);
+    expect(events).toEqual(["watch ended", "answered"]);
+  });
+
+  it("logs every call with a tiny --warning-unary-request-duration", async () => {
+    await start("--warning-unary-request-duration=1ns");
+    await requestOverSocket("client.sock", "/v3/kv/put", '{"key":"YQ=="}');
+    expect(messages).toContain("request stats: request took too long");
   });
 
   it("serves neither the gateway nor profiles if they are disabled", async () => {

@@ -3,7 +3,8 @@
  * member, and stops it gracefully. Exit codes: 0 after a graceful stop, 1 if the member cannot
  * start or stops by itself, 2 for invalid settings.
  */
-import { errorText } from "@sagong/base";
+import { parse } from "node:path";
+import { errorText, type LogValue } from "@sagong/base";
 import { logStalls, randomSeed, realClock } from "@sagong/base/real";
 import {
   EXIT_FAILURE,
@@ -29,6 +30,9 @@ const NO_GRPC_PROXY =
   "grpc-proxy is not supported: connect clients to the members, or provide one address for all members with " +
   "`sagong store gateway start`";
 
+/** The log collectors of a replaced etcd expect its format. */
+const ETCD_DEFAULTS = { "log-format": "json" };
+
 export async function storeCommand(args: readonly string[], io: Io): Promise<number> {
   if (args[0] === "gateway") {
     const { storeGatewayCommand } = await import("./store-gateway.js");
@@ -38,7 +42,8 @@ export async function storeCommand(args: readonly string[], io: Io): Promise<num
     printError(io, `sagong store: ${NO_GRPC_PROXY}`);
     return EXIT_USAGE;
   }
-  const loaded = await loadStoreSettings(args, io.env);
+  const isCalledEtcd = parse(io.program.at(-1) ?? "").name === "etcd";
+  const loaded = await loadStoreSettings(args, io.env, isCalledEtcd ? ETCD_DEFAULTS : {});
   switch (loaded.kind) {
     case "help":
       io.out(styleHelp(storeHelp(), styleOf(io)));
@@ -70,6 +75,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
     return EXIT_FAILURE;
   }
   const { logger } = log;
+  logger.info("starting a store member", describeSettings(config));
   for (const warning of warnings) logger.warn(warning);
   // etcd notifies systemd when it is ready, over a type of socket that Node.js does not support.
   if (io.env["NOTIFY_SOCKET"]) logger.warn(SYSTEMD_WAITS);
@@ -106,4 +112,19 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
     await log.close();
   }
   return fatal === undefined ? EXIT_OK : EXIT_FAILURE;
+}
+
+/** The main settings in effect, by the names of their flags. None of them is a secret. */
+function describeSettings(config: StoreConfig): Record<string, LogValue> {
+  return {
+    version: SAGONG_VERSION,
+    name: config.name,
+    "data-dir": config.dataDir,
+    "heartbeat-interval": `${config.heartbeatIntervalMs}ms`,
+    "election-timeout": `${config.electionTimeoutMs}ms`,
+    "snapshot-count": config.snapshotCount,
+    "snapshot-catchup-entries": config.snapshotCatchUpEntries,
+    "quota-backend-bytes": config.quotaBackendBytes,
+    "max-request-bytes": config.maxRequestBytes,
+  };
 }

@@ -21,6 +21,7 @@ it("openStoreLog() writes each line to all outputs, in etcd's JSON format on req
     level: "info",
     ts: "2026-01-01T00:00:00.000Z",
     msg: "became leader",
+    caller: "sagong/store",
     term: 2,
     id: "9223372036854775808",
   });

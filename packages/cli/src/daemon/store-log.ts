@@ -38,8 +38,10 @@ export function openStoreLog(
   const write = (line: string): void => {
     for (const each of writers) each(line);
   };
+  const logger = streamLogger({ level: logLevel, clock, write, format: logFormat });
   return {
-    logger: streamLogger({ level: logLevel, clock, write, format: logFormat }),
+    // Parsers of etcd's log require `caller`, which names a source file there.
+    logger: logFormat === "json" ? logger.with({ caller: "sagong/store" }) : logger,
     close: async () => {
       await Promise.all(files.map((file) => file.close()));
     },

@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
-import { silentLogger } from "@sagong/base";
+import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it } from "vitest";
 import { loadStoreConfig } from "../config/load-store-config.js";
 import type { StoreConfig } from "../config/store-config.js";
@@ -10,6 +10,7 @@ import { claimDataDir } from "./data-dir.js";
 import { type NameService, withDiscoveredMembers } from "./discover-members.js";
 import { deriveIdentity } from "./identity.js";
 
+const AROUND = { logger: silentLogger, clock: new VirtualClock() };
 const SRV = 33;
 const ADDRESSES = new Map([
   ["m1.test", "10.0.0.1"],
@@ -89,7 +90,7 @@ describe("withDiscoveredMembers()", () => {
     });
     const config = configOf("--initial-advertise-peer-urls=http://10.0.0.2:2380");
     const disk = memoryMemberDisk();
-    const found = await withDiscoveredMembers(config, { logger: silentLogger, names, disk });
+    const found = await withDiscoveredMembers(config, { ...AROUND, names, disk });
     expect(found.initialCluster).toEqual([
       { name: "b", peerUrls: ["http://m2.test:2380"] },
       { name: "0", peerUrls: ["http://m1.test:2380"] },
@@ -104,13 +105,13 @@ describe("withDiscoveredMembers()", () => {
     const url = "--initial-advertise-peer-urls=https://localhost:2380";
     const config = configOf("--discovery-srv-name=x", url);
     const disk = memoryMemberDisk();
-    const found = await withDiscoveredMembers(config, { logger: silentLogger, names, disk });
+    const found = await withDiscoveredMembers(config, { ...AROUND, names, disk });
     expect(found.initialCluster).toEqual([{ name: "b", peerUrls: ["https://localhost:2380"] }]);
   });
 
   it("fails if the records do not include this member, or if the domain has no records", async () => {
     const names = await startDnsServer({ "_etcd-server._tcp.example.test": ["m1.test:2380"] });
-    const around = { logger: silentLogger, names, disk: memoryMemberDisk() };
+    const around = { ...AROUND, names, disk: memoryMemberDisk() };
     await expect(withDiscoveredMembers(configOf(), around)).rejects.toThrow(
       'cannot find local etcd member "b" in SRV records: none of http://m1.test:2380 is at',
     );
@@ -129,13 +130,13 @@ describe("withDiscoveredMembers()", () => {
       resolveSrv: () => Promise.reject(new Error("asked")),
       lookup: () => Promise.reject(new Error("asked")),
     };
-    const again = await withDiscoveredMembers(configOf(), { logger: silentLogger, names, disk });
+    const again = await withDiscoveredMembers(configOf(), { ...AROUND, names, disk });
     expect(again.initialCluster).toMatchObject(members);
   });
 
   it("treats a host name and its address as equal, as etcd does", async () => {
     const names = await startDnsServer({});
-    const around = { logger: silentLogger, names, disk: memoryMemberDisk() };
+    const around = { ...AROUND, names, disk: memoryMemberDisk() };
     const cluster = "--initial-cluster=b=http://m2.test:2380";
     const load = (url: string): StoreConfig =>
       configOf("--discovery-srv=", cluster, `--initial-advertise-peer-urls=${url}`);

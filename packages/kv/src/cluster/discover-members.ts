@@ -1,20 +1,23 @@
 /**
- * Finds the initial members in DNS (`--discovery-srv`), like etcd. Each record of
+ * Finds the initial members through a discovery service (register-member.ts), or in DNS
+ * (`--discovery-srv`), like etcd. Each DNS record of
  * `_etcd-server-ssl._tcp` and `_etcd-server._tcp` is a peer URL. A record that resolves to this
  * member's address identifies this member. The other members are numbered until they publish their
- * names. A member that was started before already knows its cluster and does not ask DNS.
+ * names. A member that was started before already knows its cluster and asks neither.
  */
 import { lookup, resolveSrv } from "node:dns/promises";
-import { errorText, type Logger } from "@sagong/base";
+import { errorText } from "@sagong/base";
 import {
   describeMismatch,
   type DiscoverySrv,
   type InitialMember,
 } from "../config/flags/clustering.js";
+import type { DiscoveryService } from "../config/flags/discovery.js";
 import { checkStoreConfig, type StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import { readRecordedIdentity } from "./data-dir.js";
+import type { RegistrationDependencies } from "./register-member.js";
 
 export interface NameService {
   /** Rejects if there is no such record. */
@@ -25,8 +28,7 @@ export interface NameService {
 
 const SYSTEM_NAMES: NameService = { lookup, resolveSrv };
 
-interface DiscoveryDependencies {
-  readonly logger: Logger;
+interface DiscoveryDependencies extends RegistrationDependencies {
   readonly disk?: MemberDisk;
   readonly names?: NameService;
 }
@@ -41,10 +43,28 @@ export async function withDiscoveredMembers(
   config: StoreConfig,
   surroundings: DiscoveryDependencies,
 ): Promise<StoreConfig> {
-  const { discoverySrv, initialCluster } = config;
-  return discoverySrv && initialCluster.length === 0
-    ? await discover(config, discoverySrv, surroundings)
-    : await withMatchedUrls(config, surroundings);
+  const { discovery, discoverySrv, initialCluster } = config;
+  const source = initialCluster.length === 0 ? (discovery ?? discoverySrv) : undefined;
+  if (!source) return await withMatchedUrls(config, surroundings);
+  const recorded = await readRecordedIdentity(surroundings.disk ?? nodeMemberDisk(config.dataDir));
+  if (recorded) return { ...config, initialCluster: recorded.members };
+  const discovered =
+    "domain" in source
+      ? await askDns(config, source, surroundings)
+      : await askService(config, source, surroundings);
+  const wrong = checkStoreConfig(discovered);
+  if (wrong !== undefined) throw new DiscoveryError(wrong);
+  return discovered;
+}
+
+async function askService(
+  config: StoreConfig,
+  service: DiscoveryService,
+  surroundings: DiscoveryDependencies,
+): Promise<StoreConfig> {
+  // Imported late: most members need no client.
+  const { registerMember } = await import("./register-member.js");
+  return { ...config, initialCluster: await registerMember(config, service, surroundings) };
 }
 
 /**
@@ -74,13 +94,11 @@ async function withMatchedUrls(
   );
 }
 
-async function discover(
+async function askDns(
   config: StoreConfig,
   { domain, serviceName }: DiscoverySrv,
-  { logger, disk = nodeMemberDisk(config.dataDir), names = SYSTEM_NAMES }: DiscoveryDependencies,
+  { logger, names = SYSTEM_NAMES }: DiscoveryDependencies,
 ): Promise<StoreConfig> {
-  const recorded = await readRecordedIdentity(disk);
-  if (recorded) return { ...config, initialCluster: recorded.members };
   const suffix = serviceName === undefined ? "" : `-${serviceName}`;
   const own = await addressesOf(config.initialAdvertisePeerUrls, names);
   const found: DiscoveredPeer[] = [];
@@ -123,10 +141,7 @@ async function discover(
   const initialCluster = membersOf(config.name, found);
   // The other members reach this member at the URLs from the SRV records.
   const initialAdvertisePeerUrls = initialCluster[0]?.peerUrls ?? [];
-  const discovered = { ...config, initialCluster, initialAdvertisePeerUrls };
-  const wrong = checkStoreConfig(discovered);
-  if (wrong !== undefined) throw new DiscoveryError(wrong);
-  return discovered;
+  return { ...config, initialCluster, initialAdvertisePeerUrls };
 }
 
 interface DiscoveredPeer {

@@ -1,5 +1,6 @@
 /**
- * Compares our flags with those of etcd. The errors for wrong flags were recorded from etcd 3.5.30.
+ * Compares our flags with those of etcd. The errors for wrong flags were recorded from etcd 3.5.30,
+ * or are those of 3.7.1.
  */
 import { describe, expect, it } from "vitest";
 import { FLAG_KINDS } from "./flag-table.js";
@@ -104,7 +105,16 @@ const RECORDED: readonly (readonly [args: string, refusal: string])[] = [
   ["--discovery-fallback=foo", 'invalid value "foo" for flag -discovery-fallback: invalid value'],
   [
     "--discovery-srv=a.test --initial-cluster=default=http://localhost:2380",
-    'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"',
+    'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", ',
+  ],
+  ["--discovery-token=t", "both --discovery-token and --discovery-endpoints must be set"],
+  [
+    "--discovery-token=t --discovery-endpoints=a:1 --discovery-srv=a.test",
+    "multiple discovery or bootstrap flags are set",
+  ],
+  [
+    "--listen-metrics-urls=https://127.0.0.1:1",
+    "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url",
   ],
   ["--v2-deprecation=foo", 'invalid value "foo" for flag -v2-deprecation: invalid value'],
   ["--bcrypt-cost=x", 'invalid value "x" for flag -bcrypt-cost: parse error'],
@@ -186,7 +196,35 @@ it("recognizes every etcd flag and its environment variable", () => {
   expect(unknown).toEqual([]);
 });
 
+/** The feature gates of etcd 3.7. */
+const GATES = `
+  CompactHashCheck FastLeaseKeepAlive InitialCorruptCheck LeaseCheckpoint LeaseCheckpointPersist
+  PriorityRequest SetMemberLocalAddr StopGRPCServiceOnDefrag TxnModeWriteWithSharedBuffer
+`;
+
 describe("loadStoreSettings()", () => {
+  it.each(GATES.trim().split(/\s+/))("accepts the gate %s", async (name) => {
+    expect((await loadStoreSettings([`--feature-gates=${name}=true`], {})).kind).toBe("config");
+  });
+
+  it.each([
+    ["--snapshot-count=0", { snapshotCount: 10_000 }],
+    ["--snapshot-catchup-entries=0", { snapshotCatchUpEntries: 5_000 }],
+    ["--warning-unary-request-duration=0", { warningUnaryRequestMs: 300 }],
+    ["--warning-unary-request-duration=1us", { warningUnaryRequestMs: 0.001 }],
+  ])("reads %s as etcd does", async (flag, config) => {
+    expect(await loadStoreSettings([flag], {})).toMatchObject({ config });
+  });
+
+  it.each([
+    ["--max-snapshots=9", "--max-snapshots is deprecated in 3.6"],
+    ["--v2-deprecation=gone", "--v2-deprecation is deprecated"],
+    ["--bootstrap-defrag-threshold-megabytes=9", "Skipping defragmentation"],
+  ])("warns about %s with etcd's words", async (flag, words) => {
+    const warnings = [expect.stringContaining(words)];
+    expect(await loadStoreSettings([flag], {})).toMatchObject({ warnings });
+  });
+
   it.each(RECORDED)("rejects %s with etcd's message", async (args, refusal) => {
     const loaded = await loadStoreSettings(args.split(" "), {});
     expect(loaded).toEqual({ kind: "error", error: expect.stringContaining(refusal) });

@@ -8,7 +8,6 @@ import { readFileSync } from "node:fs";
 import { decodeText, errorText, hasCode, isRecord } from "@sagong/base";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { ConfigError } from "./flag-group.js";
-import { DURATION } from "./flag-kinds.js";
 import { FLAG_KINDS } from "./flag-table.js";
 import type { FlagValue, FlagValues } from "./flag-values.js";
 
@@ -92,7 +91,7 @@ function textOf(name: string, key: string, value: unknown): string {
     throw new ConfigError(`${key} has a section, expected a value`);
   }
   // In JSON, a Go duration is a number of nanoseconds.
-  if (typeof value === "number" && FLAG_KINDS.get(name) === DURATION) return `${value}ns`;
+  if (typeof value === "number" && FLAG_KINDS.get(name)?.isDuration) return `${value}ns`;
   // YAML 1.1 reads `proxy: off` as false.
   if (name === "proxy" && value === false) return "off";
   return typeof value === "string" ? value : JSON.stringify(value);

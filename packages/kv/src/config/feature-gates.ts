@@ -1,15 +1,17 @@
 /**
- * Parses `--feature-gates`, which turns individual features on or off in etcd 3.6. Each gate
- * replaces an etcd 3.5 flag. The old flag still works if the gate is not given.
+ * Parses `--feature-gates`, which turns individual features on or off in etcd 3.6 and 3.7. Most
+ * gates replace an etcd 3.5 flag. The old flag still works if the gate is not given.
  */
 import { parseGoBoolean } from "@sagong/base";
 import type { FlagKind } from "./flag-kinds.js";
 
 export type FeatureGate =
   | "CompactHashCheck"
+  | "FastLeaseKeepAlive"
   | "InitialCorruptCheck"
   | "LeaseCheckpoint"
   | "LeaseCheckpointPersist"
+  | "PriorityRequest"
   | "SetMemberLocalAddr"
   | "StopGRPCServiceOnDefrag"
   | "TxnModeWriteWithSharedBuffer";
@@ -34,6 +36,10 @@ export const FEATURE_GATES: Readonly<Record<FeatureGate, FeatureGateSpec>> = {
     default: false,
     formerly: "experimental-compact-hash-check-enabled",
   },
+  FastLeaseKeepAlive: {
+    default: true,
+    unused: "all renewals take the same path",
+  },
   InitialCorruptCheck: {
     default: false,
     formerly: "experimental-initial-corrupt-check",
@@ -46,6 +52,10 @@ export const FEATURE_GATES: Readonly<Record<FeatureGate, FeatureGateSpec>> = {
     default: false,
     formerly: "experimental-enable-lease-checkpoint-persist",
     unused: "checkpoints are always stored, as in etcd 3.6",
+  },
+  PriorityRequest: {
+    default: false,
+    unused: "an overloaded member gives its clients fair turns instead",
   },
   SetMemberLocalAddr: {
     default: false,

@@ -10,6 +10,8 @@ export interface FlagKind<Value> {
   parse(text: string): ParseResult<Value>;
   /** The flag needs no value: `--name` alone means true. */
   readonly isSwitch?: true;
+  /** In a configuration file, a number means nanoseconds. */
+  readonly isDuration?: true;
 }
 
 export const TEXT: FlagKind<string> = {
@@ -58,13 +60,21 @@ export const NATURAL: FlagKind<number> = {
 };
 
 /** A duration in Go's format (`1h30m`, `500ms`, `1.5s`), in whole milliseconds. 0 needs no unit. */
-export const DURATION: FlagKind<number> = {
-  parse(text) {
-    const value = parseDurationMs(text);
-    if (value !== undefined && value >= 0) return { ok: true, value: Math.round(value) };
-    return { ok: false, error: "parse error, expected a duration such as 500ms, 10s or 1h30m" };
-  },
-};
+export const DURATION: FlagKind<number> = durationKind(Math.round);
+
+/** Keeps fractions of a millisecond, so that a threshold such as `1us` does not become 0. */
+export const EXACT_DURATION: FlagKind<number> = durationKind((ms) => ms);
+
+function durationKind(round: (ms: number) => number): FlagKind<number> {
+  return {
+    isDuration: true,
+    parse(text) {
+      const value = parseDurationMs(text);
+      if (value !== undefined && value >= 0) return { ok: true, value: round(value) };
+      return { ok: false, error: "parse error, expected a duration such as 500ms, 10s or 1h30m" };
+    },
+  };
+}
 
 export const URLS: FlagKind<readonly StoreUrl[]> = { parse: parseStoreUrls };
 

@@ -8,6 +8,7 @@ import { type FlagKind, SWITCH } from "./flag-kinds.js";
 import { UNSUPPORTED } from "./flags/unsupported.js";
 import type { AuthFlags } from "./flags/auth.js";
 import type { ClusteringFlags } from "./flags/clustering.js";
+import type { DiscoveryFlags } from "./flags/discovery.js";
 import type { ExperimentalFlags } from "./flags/experimental.js";
 import type { FollowFlags } from "./flags/follow.js";
 import type { LoggingFlags } from "./flags/logging.js";
@@ -21,6 +22,7 @@ export interface StoreFlags
   extends
     MemberFlags,
     ClusteringFlags,
+    DiscoveryFlags,
     SecurityFlags,
     AuthFlags,
     LoggingFlags,

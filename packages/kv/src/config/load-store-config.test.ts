@@ -178,7 +178,7 @@ describe("loadStoreConfig()", () => {
     ],
     [
       ["--listen-metrics-urls", "https://127.0.0.1:1"],
-      "(--cert-file, --key-file) must be provided for client url https://127.0.0.1:1",
+      "(--cert-file, --key-file) must be provided for metrics secure url https://127.0.0.1:1",
     ],
     [["--cert-file=x"], "--cert-file and --key-file must both be present [cert: x, key: ]"],
     [["--peer-trusted-ca-file=x"], "--peer-cert-file and --peer-key-file must both be present"],

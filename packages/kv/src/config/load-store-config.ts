@@ -33,6 +33,9 @@ export type LoadedConfig =
   | { readonly kind: "version" }
   | { readonly kind: "error"; readonly error: string };
 
+/** Texts of values, by the flag's name. */
+type FlagDefaults = Readonly<Record<string, string>>;
+
 /** etcd's message. */
 const ONLY_THE_FILE =
   "loaded server configuration, other configuration command line flags and environment variables " +
@@ -43,26 +46,32 @@ const ONLY_THE_FILE =
  * files. It is separate so that the YAML library is loaded only when needed.
  */
 export function loadStoreConfig(args: readonly string[], environment: Environment): LoadedConfig {
-  return load(args, environment, (path) => {
-    throw new ConfigError(`--config-file ${path} is for sagong store: give flags in its place`);
-  });
+  return load(args, environment, { readFile: refuseFile, defaults: {} });
 }
 
+/** `defaults` replaces the defaults of the flags that it names. */
 export async function loadStoreSettings(
   args: readonly string[],
   environment: Environment,
+  defaults: FlagDefaults = {},
 ): Promise<LoadedConfig> {
   const isNamed =
     args.some((text) => /config.file/i.test(text)) || environmentName("config-file") in environment;
-  if (!isNamed) return loadStoreConfig(args, environment);
-  const { readConfigFile } = await import("./config-file.js");
-  return load(args, environment, readConfigFile);
+  const readFile = isNamed ? (await import("./config-file.js")).readConfigFile : refuseFile;
+  return load(args, environment, { readFile, defaults });
+}
+
+function refuseFile(path: string): never {
+  throw new ConfigError(`--config-file ${path} is for sagong store: give flags in its place`);
 }
 
 function load(
   args: readonly string[],
   environment: Environment,
-  readFile: (path: string) => FlagValues,
+  {
+    readFile,
+    defaults,
+  }: { readonly readFile: (path: string) => FlagValues; readonly defaults: FlagDefaults },
 ): LoadedConfig {
   try {
     const given = parseArguments(args);
@@ -72,7 +81,7 @@ function load(
     const { texts, warnings } = withCurrentNames(
       path ? readFile(path) : new Map([...variables, ...given]),
     );
-    const flags = readValues(texts);
+    const flags = readValues(texts, defaults);
     const config = buildConfig(flags, (name) => texts.has(name));
     const error = checkStoreConfig(config);
     if (error !== undefined) return { kind: "error", error };
@@ -95,10 +104,10 @@ function load(
   }
 }
 
-function readValues(given: FlagValues): StoreFlags {
+function readValues(given: FlagValues, defaults: FlagDefaults): StoreFlags {
   const values: Record<string, unknown> = {};
   for (const [name, { kind, ...row }] of STORE_FLAGS) {
-    const text = given.get(name) ?? { text: row.default, where: "the default" };
+    const text = given.get(name) ?? { text: defaults[name] ?? row.default, where: "the default" };
     values[name] = readValue(text, kind);
   }
   // The type of each group guarantees that its rows parse to the types of its flags.

@@ -65,12 +65,10 @@ describe("loadStoreConfig()", () => {
   });
 
   it("rejects unsupported flags that would change the cluster if ignored", () => {
-    for (const flag of ["--discovery=https://discovery.etcd.io/x", "--discovery-endpoints=a:1"]) {
-      expect(loadStoreConfig([flag], {})).toEqual({
-        kind: "error",
-        error: expect.stringContaining("discovery services are not supported; name the members"),
-      });
-    }
+    expect(loadStoreConfig(["--discovery=https://discovery.etcd.io/x"], {})).toEqual({
+      kind: "error",
+      error: expect.stringContaining("the v2 discovery service is not supported; use "),
+    });
     expect(loadStoreConfig(["--proxy=on"], {}).kind).toBe("error");
   });
 

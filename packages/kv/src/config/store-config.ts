@@ -7,6 +7,7 @@ import type { FlagGroup } from "./flag-group.js";
 import type { StoreFlags } from "./flag-table.js";
 import { AUTH, type AuthConfig } from "./flags/auth.js";
 import { CLUSTERING, type ClusteringConfig } from "./flags/clustering.js";
+import { DISCOVERY, type DiscoveryConfig } from "./flags/discovery.js";
 import { EXPERIMENTAL, type ExperimentalConfig } from "./flags/experimental.js";
 import { FOLLOW, type FollowConfig } from "./flags/follow.js";
 import { LOGGING, type LoggingConfig } from "./flags/logging.js";
@@ -22,6 +23,7 @@ export interface StoreConfig
   extends
     MemberConfig,
     ClusteringConfig,
+    DiscoveryConfig,
     SecurityConfig,
     AuthConfig,
     LoggingConfig,
@@ -33,6 +35,7 @@ export interface StoreConfig
 export const CONFIG_GROUPS: readonly ConfigGroup[] = [
   MEMBER,
   CLUSTERING,
+  DISCOVERY,
   SECURITY,
   AUTH,
   LOGGING,

@@ -2,10 +2,9 @@
  * The etcd that a store follows. This module asks it through etcd's client API, and hides the
  * differences between etcd 3.4 and later releases. Only `setFence` changes anything there.
  */
-import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, errorText } from "@sagong/base";
+import type { Clock } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { SnapshotContents } from "../backup/snapshot-contents.js";
 import { SnapshotFile } from "../backup/snapshot-file.js";
@@ -13,6 +12,7 @@ import { createEtcdClient } from "../client/create-etcd-client.js";
 import { CompactedError, type EtcdClient, type WatchBatch } from "../client/etcd-client.js";
 import { EtcdError, type EtcdErrorCode } from "../client/etcd-error.js";
 import type { FollowSettings } from "../config/flags/follow.js";
+import { readFlagFile } from "../config/read-flag-file.js";
 import { saveSnapshot } from "../disk/save-snapshot.js";
 import type { KeyValue } from "../gen/kv.js";
 import {
@@ -253,13 +253,4 @@ async function isRefused(call: Promise<unknown>, reason: EtcdErrorCode): Promise
 
 function hasReason(error: unknown, reason: EtcdErrorCode): boolean {
   return error instanceof EtcdError && error.reason === reason;
-}
-
-function readFlagFile(flag: string, path: string | undefined): string | undefined {
-  if (path === undefined) return undefined;
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    throw new Error(`Cannot read ${flag} ${path}: ${errorText(error)}`, { cause: error });
-  }
 }

@@ -75,13 +75,16 @@ export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
  */
 const PLAIN_WATCH_SHARE = 1 / 4;
 
+/** Begins with the words of etcd's line. */
+const SLOW_CALL = "request stats: request took too long";
+
 export function openServices(context: MemberContext, parts: ServiceParts): Services {
   const { clock, clientUse, isServing } = context;
   const { maintenance, integrity, leases, guard, follower, fairness } = parts;
   const { startup } = parts.consensus;
   const edge = interceptorDependenciesOf(context, parts);
   const limitMs = context.config.warningUnaryRequestMs;
-  const slowCalls = new SlowRequestLog({ ...edge, message: "request took too long", limitMs });
+  const slowCalls = new SlowRequestLog({ ...edge, message: SLOW_CALL, limitMs });
   const isClosedTo =
     guard &&
     ((call: Parameters<GuardedKeyAccess["keysForbiddenTo"]>[0]) => !!guard.keysForbiddenTo(call));

@@ -98,7 +98,7 @@ class CompactionWorker {
   #onFinished(startedMs: number): void {
     const { store, clock, logger, onFinished } = this.#options;
     const tookMs = Math.round(clock.monotonicMs() - startedMs);
-    logger.info("compaction finished", { revision: store.compactRevision, tookMs });
+    logger.info("finished scheduled compaction", { revision: store.compactRevision, tookMs });
     onFinished(tookMs);
     this.#startedMs = undefined;
     this.#reclaim();

@@ -3,6 +3,7 @@ import { ConfigError, type FlagGroup } from "../flag-group.js";
 import { NATURAL, oneOf, OPTIONAL_TEXT, SWITCH, TEXT, URLS } from "../flag-kinds.js";
 import { STORE_DEFAULTS } from "../store-defaults.js";
 import { parseStoreUrls, type StoreUrl } from "../store-url.js";
+import type { DiscoveryConfig, DiscoveryFlags } from "./discovery.js";
 import type { MemberConfig, MemberFlags } from "./member.js";
 
 const CLUSTER_STATES = ["new", "existing"] as const;
@@ -37,7 +38,7 @@ export interface DiscoverySrv {
 export interface ClusteringConfig {
   readonly advertiseClientUrls: readonly string[];
   readonly initialAdvertisePeerUrls: readonly string[];
-  /** Empty if the members are to be found through DNS. */
+  /** Empty if the members are to be found through DNS or a discovery service. */
   readonly initialCluster: readonly InitialMember[];
   /** The domain whose records `_etcd-server._tcp.…` list the initial members. */
   readonly discoverySrv?: DiscoverySrv | undefined;
@@ -56,8 +57,8 @@ export interface ClusteringConfig {
 export const CLUSTERING: FlagGroup<
   ClusteringFlags,
   ClusteringConfig,
-  ClusteringFlags & MemberFlags,
-  ClusteringConfig & MemberConfig
+  ClusteringFlags & MemberFlags & DiscoveryFlags,
+  ClusteringConfig & MemberConfig & DiscoveryConfig
 > = {
   title: "Clustering",
   flags: {
@@ -124,17 +125,19 @@ export const CLUSTERING: FlagGroup<
       );
     }
     const domain = flags["discovery-srv"];
-    if (domain !== undefined && isGiven("initial-cluster") && flags["initial-cluster"] !== "") {
+    const hasService = flags["discovery-endpoints"].length > 0;
+    const hasList = isGiven("initial-cluster") && flags["initial-cluster"] !== "";
+    if ([domain !== undefined, hasService, hasList].filter(Boolean).length > 1) {
       throw new ConfigError(
         "multiple discovery or bootstrap flags are set. " +
-          'Choose one of "initial-cluster", "discovery" or "discovery-srv"',
+          'Choose one of "initial-cluster", "discovery-endpoints" or "discovery-srv"',
       );
     }
     const advertised = urlTexts(flags["initial-advertise-peer-urls"]);
     const initialCluster = initialMembers(flags["initial-cluster"], {
       alone: [{ name: flags.name, peerUrls: advertised.toSorted() }],
       isGiven: isGiven("initial-cluster"),
-      isDiscovered: domain !== undefined,
+      isDiscovered: domain !== undefined || hasService,
     });
     // `member add` has already announced a joining member's peer URLs. The member's entry in
     // `--initial-cluster` repeats those URLs.
@@ -150,13 +153,13 @@ export const CLUSTERING: FlagGroup<
       maxLearners: flags["max-learners"],
       preVote: flags["pre-vote"],
       initialClusterState: flags["initial-cluster-state"],
-      initialClusterToken: flags["initial-cluster-token"],
+      initialClusterToken: flags["discovery-token"] ?? flags["initial-cluster-token"],
       forceNewCluster: flags["force-new-cluster"],
     };
   },
   check(config) {
-    const { name, initialCluster, discoverySrv } = config;
-    if (discoverySrv && initialCluster.length === 0) return undefined;
+    const { name, initialCluster, discoverySrv, discovery } = config;
+    if ((discoverySrv ?? discovery) && initialCluster.length === 0) return undefined;
     const clusterText = initialCluster
       .flatMap((member) => member.peerUrls.map((url) => `${member.name}=${url}`))
       .toSorted()
@@ -229,7 +232,8 @@ function initialMembers(
   return given.isGiven ? parseMembers(text) : given.alone;
 }
 
-function parseMembers(text: string): readonly InitialMember[] {
+/** Parses `name=URL,name=URL`. Throws `ConfigError`. */
+export function parseMembers(text: string): readonly InitialMember[] {
   const byName = new Map<string, string[]>();
   for (const row of text.split(",")) {
     const [name, url] = splitOnce(row.trim());

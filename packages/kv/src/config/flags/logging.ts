@@ -1,7 +1,15 @@
 /** Flags for the diagnostics of a member: its log, its metrics and its profiles. */
 import { LOG_LEVELS, type LogLevel } from "@sagong/base";
 import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { DURATION, type FlagKind, INTEGER, NAMES, oneOf, SWITCH, TEXT } from "../flag-kinds.js";
+import {
+  EXACT_DURATION,
+  type FlagKind,
+  INTEGER,
+  NAMES,
+  oneOf,
+  SWITCH,
+  TEXT,
+} from "../flag-kinds.js";
 import { DEFAULT_ROTATION, type LogRotation, parseRotation } from "../log-rotation.js";
 
 export interface LoggingFlags {
@@ -107,13 +115,13 @@ export const LOGGING: FlagGroup<LoggingFlags, LoggingConfig> = {
       help: "Serve /debug/pprof/profile and /debug/pprof/heap to clients, in the format of Node's own tools.",
     },
     "warning-apply-duration": {
-      kind: DURATION,
+      kind: EXACT_DURATION,
       default: "100ms",
       formerly: "experimental-warning-apply-duration",
       help: "Log a warning if applying a request of the log takes longer than this.",
     },
     "warning-unary-request-duration": {
-      kind: DURATION,
+      kind: EXACT_DURATION,
       default: "300ms",
       formerly: "experimental-warning-unary-request-duration",
       help: "Log a warning if a client waits longer than this for an answer.",

@@ -59,7 +59,7 @@ export interface MemberConfig {
   readonly snapshotCatchUpEntries: number;
   readonly maxRequestBytes: number;
   readonly maxTxnOps: number;
-  /** Maximum number of concurrent calls on one connection. Default: 20,000. */
+  /** Maximum number of concurrent calls on one connection, and from one address to the JSON gateway. Default: 20,000. */
   readonly maxConcurrentStreams?: number | undefined;
   /** Detects clients that have disappeared. Default: gRPC's settings. */
   readonly grpcKeepalive?: ServerKeepalive | undefined;
@@ -168,7 +168,7 @@ export const MEMBER: FlagGroup<MemberFlags, MemberConfig> = {
     "max-concurrent-streams": {
       kind: NATURAL,
       default: "20000",
-      help: "Maximum number of open calls, watches included, on one client connection.",
+      help: "Maximum number of open calls, watches included, on one connection, and from one address to the JSON gateway.",
     },
     "grpc-keepalive-min-time": {
       kind: DURATION,
@@ -220,7 +220,9 @@ export const MEMBER: FlagGroup<MemberFlags, MemberConfig> = {
     "max-snapshots": {
       kind: NATURAL,
       default: "5",
-      why: "there are no snapshot files beside the database",
+      why:
+        "there are no snapshot files beside the database. " +
+        "In etcd, --max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8",
     },
     "max-wals": {
       kind: NATURAL,
@@ -245,7 +247,7 @@ export const MEMBER: FlagGroup<MemberFlags, MemberConfig> = {
       kind: NATURAL,
       default: "0",
       formerly: "experimental-bootstrap-defrag-threshold-megabytes",
-      why: "the store frees space while it runs",
+      why: "the store frees space while it runs. Skipping defragmentation",
     },
     "compaction-batch-limit": {
       kind: INTEGER,
@@ -274,8 +276,10 @@ export const MEMBER: FlagGroup<MemberFlags, MemberConfig> = {
     heartbeatIntervalMs: flags["heartbeat-interval"],
     electionTimeoutMs: flags["election-timeout"],
     initialElectionTickAdvance: flags["initial-election-tick-advance"],
-    snapshotCount: flags["snapshot-count"],
-    snapshotCatchUpEntries: flags["snapshot-catchup-entries"],
+    // etcd uses its defaults if these flags are 0.
+    snapshotCount: flags["snapshot-count"] || STORE_DEFAULTS.snapshotCount,
+    snapshotCatchUpEntries:
+      flags["snapshot-catchup-entries"] || STORE_DEFAULTS.snapshotCatchUpEntries,
     maxRequestBytes: flags["max-request-bytes"],
     maxTxnOps: flags["max-txn-ops"],
     maxConcurrentStreams: flags["max-concurrent-streams"],

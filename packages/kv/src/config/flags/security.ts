@@ -185,8 +185,12 @@ export const SECURITY: FlagGroup<
     };
   },
   check({ listenClientUrls, listenMetricsUrls, listenPeerUrls, clientTls, peerTls }) {
+    const metricsUrl = clientTls ? undefined : listenMetricsUrls.find(isHttps);
+    if (metricsUrl) {
+      return `client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url ${metricsUrl.text}`;
+    }
     const withoutFiles = [
-      ["client", "", clientTls ? [] : [...listenClientUrls, ...listenMetricsUrls]],
+      ["client", "", clientTls ? [] : listenClientUrls],
       ["peer", "peer-", peerTls ? [] : listenPeerUrls],
     ] as const;
     for (const [kind, prefix, urls] of withoutFiles) {

@@ -1,5 +1,5 @@
 /**
- * Flags for features of etcd that Sagong does not have (discovery services, the v2 API with its
+ * Flags for features of etcd that Sagong does not have (the v2 API with its discovery service and its
  * proxy), and flags that etcd itself accepts but ignores.
  */
 import type { FlagGroup, UnusedFlag } from "../flag-group.js";
@@ -14,7 +14,7 @@ import {
 } from "../flag-kinds.js";
 
 const NO_DISCOVERY =
-  "discovery services are not supported; name the members with --initial-cluster or --discovery-srv";
+  "the v2 discovery service is not supported; use --initial-cluster, --discovery-endpoints or --discovery-srv";
 const NO_V2 = "there is no v2 API";
 const V2_STAGES = [
   "not-yet",
@@ -36,24 +36,17 @@ export const UNSUPPORTED: FlagGroup<NoFlags, NoFlags> = {
   flags: {},
   unused: {
     discovery: { kind: unsupportedFlag("", NO_DISCOVERY), default: "" },
-    "discovery-endpoints": { kind: unsupportedFlag("", NO_DISCOVERY), default: "" },
-    "discovery-token": { kind: unsupportedFlag("", NO_DISCOVERY), default: "" },
     "discovery-proxy": { kind: TEXT, default: "", why: NO_DISCOVERY },
-    "discovery-dial-timeout": { kind: DURATION, default: "2s", why: NO_DISCOVERY },
-    "discovery-request-timeout": { kind: DURATION, default: "5s", why: NO_DISCOVERY },
-    "discovery-keepalive-time": { kind: DURATION, default: "2s", why: NO_DISCOVERY },
-    "discovery-keepalive-timeout": { kind: DURATION, default: "6s", why: NO_DISCOVERY },
-    "discovery-insecure-transport": { kind: SWITCH, default: "true", why: NO_DISCOVERY },
-    "discovery-insecure-skip-tls-verify": { kind: SWITCH, default: "false", why: NO_DISCOVERY },
-    "discovery-cert": { kind: TEXT, default: "", why: NO_DISCOVERY },
-    "discovery-key": { kind: TEXT, default: "", why: NO_DISCOVERY },
-    "discovery-cacert": { kind: TEXT, default: "", why: NO_DISCOVERY },
-    "discovery-user": { kind: TEXT, default: "", why: NO_DISCOVERY },
-    "discovery-password": { kind: TEXT, default: "", why: NO_DISCOVERY },
     "discovery-fallback": { kind: oneOf(["exit", "proxy"]), default: "exit", why: NO_V2 },
     "enable-v2": { kind: SWITCH, default: "false", why: NO_V2 },
     "experimental-enable-v2v3": { kind: TEXT, default: "", why: NO_V2 },
-    "v2-deprecation": { kind: oneOf(V2_STAGES), default: "write-only", why: NO_V2 },
+    "v2-deprecation": {
+      kind: oneOf(V2_STAGES),
+      default: "write-only",
+      why:
+        `${NO_V2}. In etcd, --v2-deprecation is deprecated and scheduled for removal in v3.8. ` +
+        "The default value is enforced, ignoring user input",
+    },
     proxy: {
       kind: unsupportedFlag("off", "the v2 proxy is not supported, expected off"),
       default: "off",
