@@ -20,6 +20,7 @@ const MODULES = {
   "v3electionpb/election.proto": "packages/kv/src/gen/election.ts",
   "sagong/follow.proto": "packages/kv/src/gen/follow.ts",
   "sagong/store.proto": "packages/kv/src/gen/store.ts",
+  "sagong/takeover.proto": "packages/kv/src/gen/takeover.ts",
   "sagong/raft.proto": "packages/raft/src/gen/raft.ts",
   "sagong/object.proto": "packages/api/src/gen/grpc/object.ts",
   "kubelet/pluginregistration.proto": "packages/api/src/gen/grpc/plugin-registration.ts",

@@ -56,7 +56,11 @@ describe("applyFollowStep()", () => {
   it("accepts copies that overlap, but no older users", () => {
     const state = createCopy();
     for (const at of [5, 4]) {
-      const users = { state: { enabled: false, revision: at }, users: [], roles: [] };
+      const users = {
+        state: { enabled: false, revision: at, hashesMayDiffer: false },
+        users: [],
+        roles: [],
+      };
       expect(outcomeOf(state, records({ users }))).toBe("applied");
     }
     expect(state.auth.revision).toBe(5);

@@ -68,8 +68,9 @@ function* leasesChecksum(store: MvccStore, lessor: Lessor): Steps<number, Wait> 
 }
 
 function usersChecksum(auth: AuthStore): number {
+  const omitted = auth.hashesMayDiffer ? { password: new Uint8Array() } : {};
   const records = [
-    ...auth.users().map((user) => User.encode(user)),
+    ...auth.users().map((user) => User.encode({ ...user, ...omitted })),
     ...auth.roles().map((role) => Role.encode(role)),
   ];
   const state = crc32c(encodeUtf8(`${auth.isEnabled} ${auth.revision}`));

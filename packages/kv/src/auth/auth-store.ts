@@ -41,6 +41,8 @@ export type AuthChange = Exclude<NonNullable<AuthRequest["request"]>, { readonly
 export class AuthStore {
   /** Read before every request. It is a field so that the check is cheap while authentication is disabled. */
   isEnabled = false;
+  /** Whether members may have different hashes of one password, after a takeover from etcd. */
+  hashesMayDiffer = false;
   readonly #backend: Pick<Backend, "put" | "delete">;
   readonly #records: AuthRecords;
   /** Tokens of the users who have logged in. */
@@ -120,7 +122,7 @@ export class AuthStore {
     this.#rights.clear();
     // etcd increments the revision when authentication is disabled, but not when it is enabled.
     if (change.kind !== "enable") this.#revision++;
-    this.#records.putState({ enabled: this.isEnabled, revision: this.#revision });
+    this.#putState();
   }
 
   /**
@@ -144,7 +146,7 @@ export class AuthStore {
     this.isEnabled = state?.enabled ?? false;
     this.#revision = state?.revision ?? FIRST_REVISION;
     if (!this.isEnabled) this.tokens.clear();
-    this.#records.putState({ enabled: this.isEnabled, revision: this.#revision });
+    this.#putState();
   }
 
   /** Loads the records from the database before anything is applied. Skips pairs that are not auth records. */
@@ -155,6 +157,7 @@ export class AuthStore {
       else {
         this.isEnabled = value.enabled;
         this.#revision = value.revision;
+        this.hashesMayDiffer = value.hashesMayDiffer;
       }
     }
   }
@@ -172,10 +175,16 @@ export class AuthStore {
     this.tokens.clear();
     this.isEnabled = other.isEnabled;
     this.#revision = other.#revision;
+    this.hashesMayDiffer = other.hashesMayDiffer;
     this.#users = other.#users;
     this.#roles = other.#roles;
     this.#rights = other.#rights;
     this.#records.adopt(other.#records);
+  }
+
+  #putState(): void {
+    const { isEnabled: enabled, revision, hashesMayDiffer } = this;
+    this.#records.putState({ enabled, revision, hashesMayDiffer });
   }
 
   /** Returns false if there is nothing to change. */

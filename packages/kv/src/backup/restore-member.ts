@@ -9,14 +9,17 @@ import { rename, rm } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Clock } from "@sagong/base";
 import { syncFolder } from "@sagong/base/real";
+import type { Entry, HardState } from "@sagong/raft";
 import { AuthRecords } from "../auth/auth-records.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { claimDataDir } from "../cluster/data-dir.js";
-import { deriveIdentity } from "../cluster/identity.js";
+import { type ClusterIdentity, deriveIdentity } from "../cluster/identity.js";
+import { Membership } from "../cluster/membership.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import type { FollowState } from "../gen/follow.js";
+import type { Member } from "../gen/rpc.js";
 import { AppliedMark, LeaseRecord } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
 import { APPLIED_MARK_KEY, leaseKey } from "../mvcc/backend.js";
@@ -50,8 +53,31 @@ export interface RestoreResult {
   readonly versions: number;
 }
 
-/** The entry at which the log of a restored cluster begins. */
-const START = { index: 1, term: 1 };
+/** A member's place in its Raft group. */
+export interface MemberStart {
+  readonly identity: ClusterIdentity;
+  /** Set if the cluster goes on from an etcd. Otherwise, `identity` defines the members. */
+  readonly group?: { readonly members: readonly Member[]; readonly removed: readonly bigint[] };
+  /** The last entry that the state includes. */
+  readonly position: Pick<Entry, "index" | "term">;
+  readonly hardState: HardState;
+  /** The log after `position`. */
+  readonly entries: readonly Entry[];
+}
+
+interface WriteOptions extends Pick<RestoreOptions, "clock" | "bumpRevision" | "follow"> {
+  readonly start: MemberStart;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The log of a restored cluster. */
+const NEW_LOG = {
+  position: { index: 1, term: 1 },
+  hardState: { term: 1, vote: undefined, commit: 1 },
+  entries: [],
+} as const;
+/** Number of entries in one write of the log. */
+const BATCH_ENTRIES = 32;
 /** Limits of the data that is passed to the database at once. */
 const BATCH_VERSIONS = 1_000;
 const BACKLOG_BYTES = 32 * 1024 * 1024;
@@ -67,7 +93,12 @@ export async function restoreMember(
   const place = `${dataDir}.restoring`;
   await rm(place, { recursive: true, force: true });
   try {
-    const restored = await writeMemberData(nodeMemberDisk(place), contents, options);
+    const identity = {
+      ...deriveIdentity(options.config),
+      isSettled: options.keepsIdentity ?? false,
+    };
+    const start = { ...NEW_LOG, identity };
+    const restored = await writeMemberData(nodeMemberDisk(place), contents, { ...options, start });
     await rename(place, dataDir);
     await syncFolder(dirname(dataDir));
     return restored;
@@ -77,24 +108,29 @@ export async function restoreMember(
   }
 }
 
-async function writeMemberData(
+/** Fills an empty disk. Resolves when everything is synced. */
+export async function writeMemberData(
   disk: MemberDisk,
   contents: StoreContents,
-  options: RestoreOptions,
+  options: WriteOptions,
 ): Promise<RestoreResult> {
-  const { clock, config, keepsIdentity = false } = options;
-  const identity = { ...deriveIdentity(config), isSettled: keepsIdentity };
+  const { clock, start } = options;
+  const { identity, group, position, hardState, entries } = start;
   const { clusterId, memberId } = identity;
   await disk.prepare();
   // The next flush reports errors of background writes.
   const medium = await disk.openMedium({ clock, onError: () => {} });
   try {
+    const membership = new Membership(identity, medium);
+    if (group) membership.restore(group.members, group.removed);
     const restored = await writeState(medium, contents, options);
     await medium.flush();
-    const confState = { voters: identity.members.map(({ id }) => id) };
-    const initial = { ...START, confState };
+    const initial = { ...position, confState: membership.confState };
     const log = await disk.openLog({ clusterId, memberId, initial });
-    await log.append({ hardState: { term: START.term, vote: undefined, commit: START.index } });
+    for (let at = 0; at < entries.length; at += BATCH_ENTRIES) {
+      await log.append({ entries: entries.slice(at, at + BATCH_ENTRIES) });
+    }
+    await log.append({ hardState });
     await log.close();
     await claimDataDir(disk, { identity, isEmpty: true });
     return restored;
@@ -106,9 +142,9 @@ async function writeMemberData(
 async function writeState(
   medium: StateMedium,
   contents: StoreContents,
-  { bumpRevision, follow }: RestoreOptions,
+  { bumpRevision, follow, start, signal }: WriteOptions,
 ): Promise<RestoreResult> {
-  const authCheck = writeUsers(medium, contents);
+  const authCheck = writeUsers(medium, contents, start);
   const leasesCheck = writeLeases(medium, contents);
   // The member builds its index at its first start.
   const log = new VersionLog(medium);
@@ -121,12 +157,19 @@ async function writeState(
     if (++count % BATCH_VERSIONS !== 0) continue;
     medium.commit();
     if (medium.backlogBytes > BACKLOG_BYTES) await medium.flush();
+    signal?.throwIfAborted();
   }
   const revision = next.value + bumpRevision;
   const compactRevision = bumpRevision > 0 ? revision : contents.compactRevision;
   const checks = { leasesCheck, authCheck };
   // Alarms are not restored: they belong to the cluster that the snapshot comes from.
-  const mark = AppliedMark.create({ ...START, revision, compactRevision, follow, ...checks });
+  const mark = AppliedMark.create({
+    ...start.position,
+    revision,
+    compactRevision,
+    follow,
+    ...checks,
+  });
   medium.put(BLOCKS_CHECK_KEY, log.check.encode());
   medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));
   medium.commit();
@@ -145,13 +188,13 @@ function writeLeases(medium: StateMedium, contents: StoreContents): number {
 }
 
 /** Writes users and roles. Returns their checksum for the applied mark. */
-function writeUsers(medium: StateMedium, contents: StoreContents): number {
+function writeUsers(medium: StateMedium, contents: StoreContents, { group }: MemberStart): number {
   const records = new AuthRecords(medium);
   const state = contents.authState();
   const [users, roles] = [contents.users(), contents.roles()];
   if (!state || (users.length === 0 && roles.length === 0 && !state.enabled)) return records.check;
   for (const user of users) records.putUser(user);
   for (const role of roles) records.putRole(role);
-  records.putState(state);
+  records.putState({ ...state, hashesMayDiffer: group !== undefined && group.members.length > 1 });
   return records.check;
 }

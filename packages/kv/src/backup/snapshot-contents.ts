@@ -5,7 +5,7 @@
 import { decodeUtf8 } from "@sagong/base";
 import { MessageDecodeError, type MessageType } from "@sagong/rpc/message";
 import { Role, User } from "../gen/auth.js";
-import { type AuthState, LeaseRecord } from "../gen/store.js";
+import { AuthState, LeaseRecord } from "../gen/store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { readRevision } from "../mvcc/etcd-key-bucket.js";
 import type { Version } from "../mvcc/version-bytes.js";
@@ -102,7 +102,7 @@ export class SnapshotContents implements StoreContents {
     const revision = this.#readValue(BUCKET.auth, AUTH.revision);
     if (revision?.length !== 8) return undefined;
     const enabled = this.#readValue(BUCKET.auth, AUTH.enabled)?.[0] === 1;
-    return { enabled, revision: Number(viewOf(revision).getBigUint64(0)) };
+    return AuthState.create({ enabled, revision: Number(viewOf(revision).getBigUint64(0)) });
   }
 
   #readMessages<T>(bucket: string, type: MessageType<T>): T[] {

@@ -79,6 +79,16 @@ export class Membership {
     this.#putGroup({ voters: [memberId], learners: [], removed, leaving: 0n });
   }
 
+  /** Writes the members of a cluster that began elsewhere. The caller commits the batch. */
+  restore(members: readonly Member[], removed: readonly bigint[]): void {
+    const idsOf = (isLearner: boolean): bigint[] =>
+      members.filter((member) => member.isLearner === isLearner).map(({ id }) => id);
+    this.#putGroup({ voters: idsOf(false), learners: idsOf(true), removed, leaving: 0n });
+    for (const { id, name, clientUrls, peerUrls } of members) {
+      this.#put({ memberId: id, name, clientUrls, peerUrls });
+    }
+  }
+
   #putGroup(group: GroupRecord): void {
     this.#group = group;
     this.#backend.put(GROUP_KEY, sealValue(GROUP_KEY, GroupRecord.encode(group)));

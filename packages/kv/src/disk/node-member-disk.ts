@@ -8,11 +8,14 @@
  *     <data-dir>/member/ballast-*       space that is released when the disk is full
  *     <data-dir>/member/replaced-N.db   a state that differed from the majority's
  *
+ * After a takeover, `member` holds etcd's files, and ours are in `member/sagong`.
+ *
  * Two processes would destroy the directory. Therefore the backend is opened first, because LevelDB
  * locks its folder. This is an advisory lock on the open file. The kernel releases it when the
  * process ends for any reason.
  */
-import { open, readdir, readFile, rename, stat, statfs } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { open, readFile, rename, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorText, hasCode, reserveBytesOf } from "@sagong/base";
 import { makeFolders, diskSpace, syncFolder } from "@sagong/base/real";
@@ -40,9 +43,14 @@ const INTERNAL_BLOCKS_MAX = 4_096;
 /** The log's own disk is nearly full below this many reserves. */
 const LOG_RESERVES = 4;
 
-/** `walDir` is a separate location for the log. */
-export function nodeMemberDisk(root: string, walDir?: string): MemberDisk {
-  const member = join(root, "member");
+/** The folder for our files beside etcd's, in `member` and in `--wal-dir`. */
+export const TAKEOVER_FOLDER = "sagong";
+
+/** `givenWalDir` is a separate location for the log. */
+export function nodeMemberDisk(root: string, givenWalDir?: string): MemberDisk {
+  const below = existsSync(join(root, "member", TAKEOVER_FOLDER)) ? [TAKEOVER_FOLDER] : [];
+  const member = join(root, "member", ...below);
+  const walDir = givenWalDir === undefined ? undefined : join(givenWalDir, ...below);
   const storeDir = join(member, "store");
   const logDir = join(member, "log");
   const identityFile = join(member, "identity.json");
@@ -69,7 +77,7 @@ async function prepare(dir: {
   readonly identityFile: string;
   readonly folders: readonly string[];
 }): Promise<void> {
-  await refuseEtcdDataDir(dir.root, dir.member);
+  refuseEtcdDataDir(dir.root, dir.member);
   try {
     if (dir.walDir !== undefined) {
       const isKnown = (await readText(dir.identityFile)) !== undefined;
@@ -87,18 +95,17 @@ async function prepare(dir: {
 }
 
 /** Called before anything is written to the directory. */
-async function refuseEtcdDataDir(root: string, member: string): Promise<void> {
-  const names: readonly string[] = await readdir(member).catch((error: unknown) => {
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return [];
-    throw error;
-  });
-  if (!names.includes("wal") && !names.includes("snap")) return;
+function refuseEtcdDataDir(root: string, member: string): void {
+  if (!holdsEtcdFiles(member)) return;
   throw new DataDirError(
-    `Cannot use the data directory ${root}: it holds the files of an original etcd, expected an empty one or our own. ` +
-      `To take over its data, choose another --data-dir and fill that: with that etcd stopped, by ` +
-      `\`sagong kv snapshot restore ${join(member, "snap", "db")} --skip-hash-check --data-dir=…\`; ` +
-      `or, from one that runs, by \`sagong store --follow=URL\``,
+    `Cannot use the data directory ${root}: it holds the files of an original etcd, which are taken ` +
+      `over only without --follow, and if ${member} holds no data of Sagong; choose another ` +
+      `--data-dir, or move the unwanted files away`,
   );
+}
+
+export function holdsEtcdFiles(member: string): boolean {
+  return ["wal", "snap"].some((name) => existsSync(join(member, name)));
 }
 
 async function openMedium(
@@ -171,7 +178,7 @@ async function requireExists(path: string): Promise<void> {
   await stat(path);
 }
 
-function isLocked(error: unknown): boolean {
+export function isLocked(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (hasCode(cause, "LEVEL_LOCKED")) return true;
   }

@@ -146,7 +146,7 @@ export class EtcdSource {
   async authState(signal: AbortSignal): Promise<AuthState | undefined> {
     try {
       const status = await this.#client.call(AuthService.methods.authStatus, {}, { signal });
-      return { enabled: status.enabled, revision: status.authRevision };
+      return { enabled: status.enabled, revision: status.authRevision, hashesMayDiffer: false };
     } catch (error) {
       if (error instanceof RpcError && error.code === StatusCode.unimplemented) return undefined;
       throw error;

@@ -372,32 +372,37 @@ export const Login: MessageType<Login> = messageType("sagong.store.Login", {
 export interface AuthState {
   readonly enabled: boolean;
   readonly revision: number;
+  readonly hashesMayDiffer: boolean;
 }
 
 function createAuthState(fields: Partial<AuthState> = {}): AuthState {
   return {
     enabled: fields.enabled ?? false,
     revision: fields.revision ?? 0,
+    hashesMayDiffer: fields.hashesMayDiffer ?? false,
   };
 }
 
 function writeAuthState(message: AuthState, writer: Writer): void {
   if (message.enabled) { writer.uint32(8); writer.bool(message.enabled); }
   if (message.revision !== 0) { writer.uint32(16); writer.uint64(message.revision); }
+  if (message.hashesMayDiffer) { writer.uint32(24); writer.bool(message.hashesMayDiffer); }
 }
 
 function readAuthState(reader: Reader, end: number): AuthState {
   let enabled_: boolean = false;
   let revision_: number = 0;
+  let hashesMayDiffer_: boolean = false;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: enabled_ = reader.bool(); break;
       case 16: revision_ = reader.uint64(); break;
+      case 24: hashesMayDiffer_ = reader.bool(); break;
       default: reader.skip(tag);
     }
   }
-  return { enabled: enabled_, revision: revision_ };
+  return { enabled: enabled_, revision: revision_, hashesMayDiffer: hashesMayDiffer_ };
 }
 
 export const AuthState: MessageType<AuthState> = messageType("sagong.store.AuthState", {

@@ -6,6 +6,8 @@
  * closed. To stop, the listeners refuse new requests and finish the running ones. Then leadership
  * is transferred to a peer, and raft and the state are closed.
  */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { type Clock, errorText, ETCD_API_VERSION, type Logger } from "@sagong/base";
 import {
   heapLimitBytes,
@@ -22,7 +24,7 @@ import { type ClusterIdentity, idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { hasEphemeralPort, type StoreUrl } from "../config/store-url.js";
 import type { MemberDisk } from "../disk/member-disk.js";
-import { nodeMemberDisk } from "../disk/node-member-disk.js";
+import { holdsEtcdFiles, nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.js";
 import type { EtcdSource } from "../follow/etcd-source.js";
 import { registerEventLoopLag } from "../http/event-loop-lag.js";
 import type { AcceptSocket } from "../http/gateway-socket.js";
@@ -80,6 +82,11 @@ export async function startStore(
   config: StoreConfig,
   dependencies: StoreDependencies,
 ): Promise<RunningStore> {
+  if (!dependencies.disk && isDirectoryOfEtcd(config)) {
+    // Imported late: most members never see etcd's files.
+    const { takeOver } = await import("../takeover/take-over.js");
+    await takeOver(config, dependencies);
+  }
   const store = new Store(await withDiscoveredMembers(config, dependencies), dependencies);
   try {
     await store.start();
@@ -88,6 +95,14 @@ export async function startStore(
     await store.close();
     throw error;
   }
+}
+
+/** The disk refuses etcd's files in all other cases. */
+function isDirectoryOfEtcd({ dataDir, follow }: StoreConfig): boolean {
+  const member = join(dataDir, "member");
+  if (!holdsEtcdFiles(member)) return false;
+  if (existsSync(join(member, TAKEOVER_FOLDER))) return true;
+  return !follow && !existsSync(join(member, "identity.json"));
 }
 
 /** Maximum time for running calls to finish when the member closes. */

@@ -22,6 +22,7 @@ import type {
 } from "../gen/rpc.js";
 import { LeaseRevocation } from "../gen/store.js";
 import type { Lease, Lessor } from "../lease/lessor.js";
+import { minTtlSeconds } from "../lease/min-ttl.js";
 import type { PeerLeases } from "../lease/peer-lease-service.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import type { LeaseApi } from "../rpc/store-api.js";
@@ -50,9 +51,6 @@ interface LeaseRequestsParts extends ReadableState {
   readonly random: Random;
 }
 
-/** The minimum TTL of a lease in election timeouts, rounded up to whole seconds, as in etcd. */
-const MIN_TTL_ELECTION_TIMEOUTS = 1.5;
-
 export class LeaseRequests implements LeaseApi {
   readonly #parts: LeaseRequestsParts;
 
@@ -68,7 +66,7 @@ export class LeaseRequests implements LeaseApi {
     const { electionTimeoutMs, guard, random, log } = this.#parts;
     const closed = this.#guardedKeysFor(caller);
     closed?.checkLease(request.id);
-    const minTtl = Math.ceil((MIN_TTL_ELECTION_TIMEOUTS * electionTimeoutMs) / 1_000);
+    const minTtl = minTtlSeconds(electionTimeoutMs);
     const isReserved = guard !== undefined && closed === undefined;
     const newId = (): bigint => (isReserved ? reservedLease(randomId(random)) : randomId(random));
     const id = request.id === 0n ? newId() : request.id;

@@ -1,0 +1,268 @@
+/** Takeovers of directories that the test writes. test/store/takeover.test.ts uses a real etcd. */
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { crc32c, encodeUtf8, silentLogger } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { AUTH, BUCKET, numberBytes } from "../backup/schema.js";
+import { readRecordedIdentity } from "../cluster/data-dir.js";
+import { nodeMemberDisk } from "../disk/node-member-disk.js";
+import { AlarmMember, AlarmType, PutRequest, TxnRequest } from "../gen/rpc.js";
+import { AnyRequest, RaftSnapshot, SnapFile, V2Request, type V3Request } from "../gen/takeover.js";
+import { scanKeys } from "../mvcc/scan-keys.js";
+import { runAll } from "../mvcc/steps.js";
+import { openState } from "../state/open-state.js";
+import { type EtcdDatabase, EtcdWal, writeEtcdDatabase } from "../testing/etcd-folder.js";
+import { CHANGE } from "./etcd-members.js";
+import { takeOver } from "./take-over.js";
+
+const AROUND = { clock: realClock(), logger: silentLogger };
+const FIRST_SEGMENT = "0000000000000000-0000000000000000.wal";
+
+let dataDir: string;
+let walDir: string | undefined;
+/** Three members, and the put of "a" as entry 4, which the database has. */
+let wal: EtcdWal;
+
+beforeEach(async () => {
+  dataDir = await mkdtemp(join(tmpdir(), "sagong-takeover-"));
+  walDir = undefined;
+  wal = new EtcdWal().member(1, 1n).member(2, 2n).member(3, 3n).request(4, 2, put("a"));
+  wal.state({ term: 2, vote: 2n, commit: 3 });
+});
+afterEach(() => rm(dataDir, { recursive: true, force: true }));
+
+describe("takeOver()", () => {
+  it("keeps the ids, the vote, and the uncommitted entries with their terms", async () => {
+    wal.request(5, 2, put("b")).request(6, 2, put("lost")).request(7, 2, put("lost too"));
+    wal.request(6, 3, put("c")).state({ term: 3, vote: 3n, commit: 5 });
+    await run();
+    expect(await open()).toMatchObject({
+      ids: [0xc1n, 1n],
+      members: ["m1", "m2", "m3"],
+      hardState: { term: 3, vote: 3n, commit: 5 },
+      log: ["4@2", "5@2", "6@3"],
+      keys: ["a", "b", "c"],
+    });
+  });
+
+  it("takes the term of an entry whose state was not written, without the older vote", async () => {
+    wal.request(5, 3, put("b"));
+    await run();
+    expect((await open()).hardState).toEqual({ term: 3, vote: undefined, commit: 4 });
+  });
+
+  it("raises a short TTL as etcd does", async () => {
+    wal.request(5, 2, { kind: "leaseGrant", value: { id: 7n, ttl: 1 } });
+    await run();
+    expect((await open()).ttls).toEqual([2]);
+  });
+
+  it("follows the changes of members, except those that etcd has refused", async () => {
+    const learner = { isLearner: true };
+    wal = new EtcdWal().member(1, 1n).member(2, 2n).member(3, 2n, CHANGE.remove).member(4, 2n);
+    wal.member(5, 3n, CHANGE.addLearner, learner).member(6, 4n, CHANGE.addLearner, learner);
+    wal.member(7, 3n, CHANGE.add, { isPromote: true }).member(8, 5n, CHANGE.addLearner, learner);
+    wal.member(9, 6n, CHANGE.add, { peerURLs: ["http://127.0.0.1:1"] });
+    await run({ index: 9, term: 1 });
+    expect(await open()).toMatchObject({ members: ["m1", "m3", "m5 (learner)"], removed: [2n] });
+  });
+
+  it("takes over an etcd 3.4 that has never stored a key", async () => {
+    wal = new EtcdWal().member(1, 1n).state({ term: 1, vote: 0n, commit: 1 });
+    await run({ index: 0, term: 0, version: "3.4.0", keys: [] });
+    expect(await open()).toMatchObject({ members: ["m1"], log: ["1@1"], keys: [] });
+  });
+
+  it("drops the entries that a leader's snapshot has replaced", async () => {
+    wal.request(5, 2, put("stale")).request(6, 2, put("stale too")).snapshot(5, 3);
+    await writeSnapshot(5, 3);
+    await run({ index: 5, term: 3 });
+    expect(await open()).toMatchObject({ members: ["m1"], log: ["5@3"], keys: ["a"] });
+  });
+
+  it("keeps the entries after a snapshot of its own", async () => {
+    wal.request(5, 2, put("b")).snapshot(4, 2);
+    await writeSnapshot(4, 2);
+    await run();
+    expect((await open()).keys).toEqual(["a", "b"]);
+  });
+
+  it("puts its log beside etcd's in --wal-dir", async () => {
+    walDir = join(dataDir, "fast");
+    wal.request(5, 2, put("b"));
+    await run();
+    expect((await open()).keys).toEqual(["a", "b"]);
+    expect(await readdir(walDir)).toEqual([FIRST_SEGMENT, "sagong"]);
+  });
+
+  it("starts again after a takeover that was killed", async () => {
+    await mkdir(join(dataDir, "member/sagong.new/member/log"), { recursive: true });
+    await writeFile(join(dataDir, "member/sagong.new/member/identity.json"), "half");
+    await run();
+    expect((await open()).keys).toEqual(["a"]);
+    expect(await readdir(join(dataDir, "member"))).toEqual(["sagong", "snap", "wal"]);
+  });
+
+  it("copies only once, and refuses when etcd has run again", async () => {
+    await run();
+    await run({ keys: ["other"] });
+    expect((await open()).keys).toEqual(["a"]);
+    wal.state({ term: 3, vote: 1n, commit: 4 });
+    await expect(run()).rejects.toThrow("etcd has run on it after the takeover");
+  });
+});
+
+describe("takeOver() refuses, and leaves nothing behind, if", () => {
+  const alarm = (type: AlarmMember["alarm"]): Partial<EtcdDatabase> => ({
+    buckets: {
+      [BUCKET.alarm]: [[AlarmMember.encode({ memberId: 1n, alarm: type }), new Uint8Array()]],
+    },
+  });
+  const auth = [
+    [encodeUtf8(AUTH.enabled), Uint8Array.of(1)],
+    [encodeUtf8(AUTH.revision), numberBytes(1)],
+  ] as const;
+  const nested = TxnRequest.create({
+    success: [{ request: { kind: "requestTxn", value: TxnRequest.create() } }],
+  });
+  const unknown = AnyRequest.encode({ header: { user: "", authRevision: 0 } });
+  const v2 = V2Request.encode({ method: "PUT", path: "/1/old", value: new Uint8Array() });
+
+  it.each<[string, () => unknown, Partial<EtcdDatabase>]>([
+    ["etcd's log ends at entry 4, expected at least 5", () => {}, { index: 5 }],
+    [
+      "etcd's log ends at entry 4, expected at least 6",
+      () => wal.state({ term: 2, vote: 0n, commit: 6 }),
+      {},
+    ],
+    ["etcd's log has entry 6, expected 5", () => wal.request(6, 2, put("b")), {}],
+    ["entry 4 has term 3 in etcd's database, but 2 in its log", () => {}, { term: 3 }],
+    ["before its snapshot of entry 9", () => wal.snapshot(9, 2), {}],
+    ["etcd's log ends before its snapshot of entry 9", () => writeSnapshot(9, 2), { index: 9 }],
+    ["a change of members", () => wal.member(5, 4n), {}],
+    ["a change of users or roles", () => wal.entry(5, 2, unknown), {}],
+    ["keys of the v2 API", () => wal.entry(5, 2, v2), {}],
+    ["a write during an alarm", () => wal.request(5, 2, put("b")), alarm(AlarmType.NOSPACE)],
+    ["a CORRUPT alarm", () => {}, alarm(AlarmType.CORRUPT)],
+    ["etcd 3.8.0, expected 3.4 to 3.7", () => {}, { version: "3.8.0" }],
+    ["was removed from the cluster", () => wal.member(5, 1n, CHANGE.remove), { index: 5, term: 1 }],
+    [
+      '"other", but --name is "m1"',
+      () => (wal = new EtcdWal().member(1, 1n, CHANGE.add, { name: "other" })),
+      { index: 1, term: 1 },
+    ],
+    [
+      "permissions depend on etcd's release",
+      () => wal.request(5, 2, { kind: "txn", value: nested }, "ann"),
+      { buckets: { [BUCKET.auth]: auth } },
+    ],
+    [
+      "the grant of a lease that an earlier entry uses",
+      () =>
+        wal
+          .request(5, 2, put("b", 7n))
+          .request(6, 2, { kind: "leaseGrant", value: { id: 7n, ttl: 9 } }),
+      { version: "3.4.0" },
+    ],
+  ])("it finds: %s", async (text, prepare, database) => {
+    await prepare();
+    await expect(run(database)).rejects.toThrow(text);
+    expect(await readdir(join(dataDir, "member"))).toEqual(["snap", "wal"]);
+  });
+
+  it("the database is cut off", async () => {
+    await run();
+    await rm(join(dataDir, "member/sagong"), { recursive: true });
+    await truncate(join(dataDir, "member/snap/db"), 10_000);
+    await expect(start()).rejects.toThrow(
+      /files cannot be read: the file is damaged .* start etcd again/,
+    );
+    expect(existsSync(join(dataDir, "member/sagong"))).toBe(false);
+  });
+});
+
+function put(key: string, lease = 0n): V3Request["request"] {
+  return { kind: "put", value: PutRequest.create({ key: encodeUtf8(key), lease }) };
+}
+
+/** Writes etcd's files, and takes them over. */
+async function run(database: Partial<EtcdDatabase> = {}): Promise<void> {
+  await writeEtcdDatabase(dataDir, {
+    index: 4,
+    term: 2,
+    version: "3.6.0",
+    keys: ["a"],
+    ...database,
+  });
+  const folder = walDir ?? join(dataDir, "member/wal");
+  await mkdir(folder, { recursive: true });
+  await writeFile(join(folder, FIRST_SEGMENT), wal.bytes());
+  await start();
+}
+
+function start(): Promise<void> {
+  return takeOver({ name: "m1", dataDir, walDir, electionTimeoutMs: 1_000 }, AROUND);
+}
+
+/** Writes a Raft snapshot whose only member is m1. */
+async function writeSnapshot(index: number, term: number): Promise<void> {
+  const folder = (children: object): object => ({ Children: children });
+  const member = folder({
+    attributes: { Value: '{"name":"m1"}' },
+    raftAttributes: { Value: '{"peerURLs":["http://127.0.0.1:1"]}' },
+  });
+  const v2Store = JSON.stringify({
+    Root: folder({ 0: folder({ members: folder({ 1: member }) }) }),
+  });
+  const data = RaftSnapshot.encode({
+    v2Store,
+    position: { index, term, group: { voters: [1n], learners: [] } },
+  });
+  const name = [term, index].map((number) => number.toString(16).padStart(16, "0")).join("-");
+  await mkdir(join(dataDir, "member/snap"), { recursive: true });
+  await writeFile(
+    join(dataDir, `member/snap/${name}.snap`),
+    SnapFile.encode({ crc: crc32c(data), data }),
+  );
+}
+
+/** Opens the result as a member does, and applies its whole log. */
+async function open() {
+  const disk = nodeMemberDisk(dataDir, walDir);
+  const identity = await readRecordedIdentity(disk);
+  if (!identity) throw new Error("the directory has no identity");
+  const ignored = { onStorageError: () => {}, onFsync: () => {} };
+  const { machine, log, medium, store, lessor, membership } = await openState({
+    ...AROUND,
+    ...ignored,
+    disk,
+    identity,
+  });
+  const { hardState, snapshot, entries } = log.stored;
+  machine.apply(entries);
+  while (machine.isPaused) machine.resume();
+  const keys: string[] = [];
+  runAll(
+    scanKeys(
+      store,
+      { start: "", end: undefined, revision: store.revision },
+      ({ key }) => void keys.push(key),
+    ),
+  );
+  await log.close();
+  await medium.close();
+  return {
+    ids: [identity.clusterId, identity.memberId],
+    members: membership
+      .list()
+      .map(({ name, isLearner }) => (isLearner ? `${name} (learner)` : name)),
+    removed: membership.removed,
+    hardState,
+    log: [snapshot, ...entries].map(({ index, term }) => `${index}@${term}`),
+    keys,
+    ttls: lessor.all().map(({ ttlSeconds }) => ttlSeconds),
+  };
+}

@@ -1,0 +1,165 @@
+/** The store starts on the data directories of a real etcd: the one on the PATH. */
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { crc32c } from "@sagong/base";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { spawnDaemon } from "../support/spawn-daemon.js";
+import { storeCluster, type StoreProcess } from "../support/store-process.js";
+import { findTool, run } from "../support/tools.js";
+import { retryUntil } from "../support/until.js";
+import { WriteLoad } from "./support/write-load.js";
+
+const etcd = findTool("etcd") ?? "";
+const etcdctl = findTool("etcdctl") ?? "";
+const POLL_MS = 200;
+const LIMIT_MS = 200_000;
+/** The leader compares the members' data often. */
+const CHECKED = ["--corrupt-check-time=500ms"];
+/** A low count gives etcd snapshots, from which the takeover reads the members. */
+const FLAGS = { "snapshot-count": 20 };
+
+let dir: string;
+let members: readonly StoreProcess[] = [];
+const running = new Map<StoreProcess, ChildProcess>();
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "sagong-takeover-"));
+});
+afterEach(async () => {
+  await Promise.all(
+    members.flatMap((member) => [stopEtcd(member, "SIGKILL"), member.end("SIGKILL")]),
+  );
+  rmSync(dir, { recursive: true, force: true });
+});
+
+describe.skipIf(!etcd || !etcdctl)("a takeover", () => {
+  it("keeps all writes, leases, users and ids when members are killed and replaced one by one", async () => {
+    members = await storeCluster(dir, { count: 3, flags: FLAGS });
+    await startEtcd(members);
+    const [lease = ""] = /[0-9a-f]{16}/.exec(await ask(members, "lease grant 900")) ?? [];
+    await ask(members, `put leased 1 --lease=${lease}`);
+    await ask(members, "user add root:secret");
+    await ask(members, "user grant-role root root");
+    await ask(members, "put old 1");
+    await ask(members, "compact 2");
+    await ask(members, "del old");
+    const listed = await ask(members, "member list");
+    const load = new WriteLoad(members.map(({ endpoint }) => endpoint));
+    const sums = [];
+    for (const member of members) {
+      await waitForWrites(members.filter((other) => other !== member));
+      await stopEtcd(member, "SIGKILL");
+      sums.push(sumEtcdFiles(member));
+      member.spawn(CHECKED);
+    }
+    const { acknowledged } = await load.stop();
+    // etcd 3.4 has another hash of the password on each member, which must not count as damage.
+    await retryUntil("all three members are compared", LIMIT_MS, async () => {
+      const output = members.map((member) => member.output).join();
+      expect(output).toMatch(/data compared .*members=3 .*keys, leases and users/);
+    });
+    for (const member of members) {
+      const keys = new Set((await ask([member], "get --prefix w/ --keys-only")).split("\n"));
+      expect(acknowledged.filter((key) => !keys.has(key))).toEqual([]);
+      expect(member.output).not.toContain("data differ");
+    }
+    expect(acknowledged.length).toBeGreaterThan(0);
+    expect(await ask(members, "member list")).toBe(listed);
+    expect(await ask(members, "get old --rev=3")).toBe("old\n1\n");
+    expect(await ask(members, `lease timetolive --keys ${lease}`)).toMatch(/TTL\(900s\).*leased/);
+    await ask(members, "auth enable");
+    expect(await ask(members, "get leased --user=root:secret")).toBe("leased\n1\n");
+    expect(members.map(sumEtcdFiles)).toEqual(sums);
+  });
+
+  it("refuses while etcd runs, takes a restored directory, and refuses after etcd ran again", async () => {
+    const [original, restored] = await Promise.all(
+      ["original", "restored"].map(
+        async (name) => (await storeCluster(join(dir, name), { count: 1 }))[0],
+      ),
+    );
+    if (!original || !restored) throw new Error("no member");
+    members = [original, restored];
+    await startEtcd([original]);
+    await ask([original], "put a 1");
+    await expect(original.start()).rejects.toThrow(/another process has locked .*Stop etcd first/);
+    await ask([original], `snapshot save ${dir}/backup.db`);
+    const names = ["name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"];
+    const flags = names.map((name) => `--${name}=${restored.flags[name]}`);
+    // From etcd 3.5 on, another program restores.
+    const tool = readdirSync(dirname(etcdctl)).includes("etcdutl")
+      ? join(dirname(etcdctl), "etcdutl")
+      : etcdctl;
+    expect(await run(tool, ["snapshot", "restore", `${dir}/backup.db`, ...flags])).toMatchObject({
+      code: 0,
+    });
+    await restored.start();
+    expect(await ask([restored], "get a")).toBe("a\n1\n");
+    expect(await ask([restored], "member list")).toMatch(/^[^\n]+\n$/);
+    await restored.end("SIGTERM");
+    await startEtcd([restored]);
+    await stopEtcd(restored, "SIGTERM");
+    await expect(restored.start()).rejects.toThrow("etcd has run on it after the takeover");
+  });
+});
+
+async function startEtcd(some: readonly StoreProcess[]): Promise<void> {
+  for (const member of some) {
+    const flags = Object.entries(member.flags).map(([name, value]) => `--${name}=${value}`);
+    running.set(member, spawnDaemon(etcd, flags));
+  }
+  await ask(some, "endpoint health");
+}
+
+async function stopEtcd(member: StoreProcess, signal: NodeJS.Signals): Promise<void> {
+  const child = running.get(member);
+  running.delete(member);
+  if (child?.kill(signal)) await once(child, "exit");
+}
+
+/** Returns the output of etcdctl, once the members have a leader. */
+function ask(some: readonly StoreProcess[], command: string): Promise<string> {
+  const endpoints = `--endpoints=${some.map(({ endpoint }) => endpoint).join()}`;
+  return retryUntil(`etcdctl ${command}`, LIMIT_MS, async () => {
+    const { code, stdout, stderr } = await run(etcdctl, [endpoints, ...command.split(" ")]);
+    if (code !== 0) throw new Error(stderr);
+    return stdout;
+  });
+}
+
+/** Waits until one of the members has applied more writes than a snapshot of etcd needs. */
+async function waitForWrites(some: readonly StoreProcess[]): Promise<void> {
+  const readRevision = async (): Promise<number> => {
+    const revisions = some.map(async ({ endpoint }) => {
+      const body = JSON.stringify({ key: "AA==", serializable: true });
+      const answer = await fetch(`http://${endpoint}/v3/kv/range`, {
+        method: "POST",
+        body,
+        signal: AbortSignal.timeout(1_000),
+      });
+      return Number(/"revision":"(\d+)"/.exec(await answer.text())?.[1] ?? 0);
+    });
+    const settled = await Promise.allSettled(revisions);
+    return Math.max(...settled.map((one) => (one.status === "fulfilled" ? one.value : 0)));
+  };
+  const before = await readRevision();
+  await retryUntil(
+    "writes are applied",
+    LIMIT_MS,
+    async () => {
+      expect(await readRevision()).toBeGreaterThan(before + FLAGS["snapshot-count"]);
+    },
+    POLL_MS,
+  );
+}
+
+function sumEtcdFiles({ dataDir }: StoreProcess): readonly string[] {
+  return ["member/snap", "member/wal"].flatMap((folder) =>
+    readdirSync(join(dataDir, folder)).map(
+      (name) => `${name} ${crc32c(readFileSync(join(dataDir, folder, name)))}`,
+    ),
+  );
+}
