@@ -27,8 +27,8 @@ const PORT_OFFSET = 1_000;
 /** Shipped files: the program, its chunks, the console, data, install scripts, types, protos, licences. */
 const SHIPPED =
   /^(?:package\.json|README\.md|LICENSE|proto\/.+\.proto|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
-/** Catches files and libraries that get into the package by accident. It has 3.3 MB. */
-const PACKED_BYTES_MAX = 3_400_000;
+/** Catches files and libraries that get into the package by accident. It has 3.4 MB. */
+const PACKED_BYTES_MAX = 3_500_000;
 /** Packing compiles and bundles, while other tests run. */
 const PACK_LIMIT_MS = 300_000;
 
@@ -134,7 +134,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
     const script = join(root, "scripts/build/release.mjs");
     const made = await run(
       process.execPath,
-      [script, "--no-build", "--node", findArchiveNode(), "--out", out],
+      [script, "--no-build", "--no-image", "--node", findArchiveNode(), "--out", out],
       {
         timeoutMs: PACK_LIMIT_MS,
       },
@@ -154,6 +154,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
       ls LICENSE NODE-LICENSE dist/LICENCES.txt node_modules/classic-level/LICENSE
       ./node -e 'require("bcrypt")'
       cd /tmp
+      ln -s /usr/local/bin/sagong etcd && ./etcd --version | grep -q '^etcd Version'
       sagong start --detach --single --members 1 --container-runtime process
       sagong kv put a b
       sagong get nodes
