@@ -21,6 +21,8 @@ await runNamedScript("verify", {
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
   "move-from-etcd":
     "a running kube-apiserver moves from etcd to our store, with a writer and watchers",
+  "replace-etcd":
+    "our store starts on the folders of kubeadm's etcd under kube-apiserver (Linux, root)",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-podman": "the Compose projects of test/compose under Podman (Linux, root)",
   "compare-validation": "unusual objects on kube-apiserver and on ours",
