@@ -4,27 +4,45 @@ import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { describe, expect, it } from "vitest";
 import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
 import { impersonate, type ImpersonationContext } from "./impersonation.js";
+import { createSentRequest, type SentRequestOptions } from "./testing/sent-request.js";
 
 const ADMIN = { name: "admin", groups: ["system:masters", "system:authenticated"] };
 const ADA = { name: "ada", groups: ["system:authenticated"] };
 
+type Headers = NonNullable<SentRequestOptions["headers"]>;
+const sending = (headers: Headers) => createSentRequest({ headers });
+
 describe("impersonate()", () => {
   it("is undefined if the request has no impersonation headers", () => {
-    expect(impersonate(ADMIN, { accept: "*/*" }, contextWith(ADMIN_ACCESS))).toBeUndefined();
+    expect(
+      impersonate(ADMIN, sending({ accept: "*/*" }), contextWith(ADMIN_ACCESS)),
+    ).toBeUndefined();
   });
 
   it.each([
     [{ "impersonate-user": "ada" }, { name: "ada", groups: ["system:authenticated"] }],
     [
-      { "impersonate-user": "ada", "impersonate-group": "staff, post", "impersonate-uid": "7" },
+      { "impersonate-user": "ada", "impersonate-group": ["staff", "post"], "impersonate-uid": "7" },
       { name: "ada", groups: ["staff", "post", "system:authenticated"], uid: "7" },
     ],
     [
-      { "impersonate-user": "ada", "impersonate-extra-example.com%2fscope": "read,write" },
+      { "impersonate-user": "ada", "impersonate-extra-example.com%2fscope": ["read", "write"] },
       {
         name: "ada",
         groups: ["system:authenticated"],
         extra: { "example.com/scope": ["read", "write"] },
+      },
+    ],
+    [
+      {
+        "impersonate-user": "ada",
+        "impersonate-group": ["cn=staff,ou=shop", "a,system:masters"],
+        "impersonate-extra-note": "red, green",
+      },
+      {
+        name: "ada",
+        groups: ["cn=staff,ou=shop", "a,system:masters", "system:authenticated"],
+        extra: { note: ["red, green"] },
       },
     ],
     [
@@ -48,17 +66,17 @@ describe("impersonate()", () => {
       { name: "eve", groups: ["system:unauthenticated"] },
     ],
   ])("impersonates the user in %j", async (headers, user) => {
-    expect(await impersonate(ADMIN, headers, contextWith(ADMIN_ACCESS))).toEqual({ user });
+    expect(await impersonate(ADMIN, sending(headers), contextWith(ADMIN_ACCESS))).toEqual({ user });
   });
 
   it("rejects callers without permission, and groups without a user", async () => {
     await expect(
-      impersonate(ADA, { "impersonate-user": "admin" }, contextWith(ADMIN_ACCESS)),
+      impersonate(ADA, sending({ "impersonate-user": "admin" }), contextWith(ADMIN_ACCESS)),
     ).rejects.toThrow(
       'users "admin" is forbidden: User "ada" cannot impersonate resource "users" in API group "" at the cluster scope',
     );
     expect(() =>
-      impersonate(ADMIN, { "impersonate-group": "staff" }, contextWith(ADMIN_ACCESS)),
+      impersonate(ADMIN, sending({ "impersonate-group": "staff" }), contextWith(ADMIN_ACCESS)),
     ).toThrow("without impersonating a user");
   });
 
@@ -71,17 +89,22 @@ describe("impersonate()", () => {
       { verbs, apiGroups: [""], resources: ["serviceaccounts"] },
       { verbs, apiGroups: [identities], resources: ["userextras/scope"], resourceNames: ["read"] },
     ]);
-    const as = async (headers: Record<string, string>) =>
-      (await impersonate(ADA, { "impersonate-user": "bob", ...headers }, contextWith(authorizer)))
-        ?.user;
+    const as = async (headers: Headers) =>
+      (
+        await impersonate(
+          ADA,
+          sending({ "impersonate-user": "bob", ...headers }),
+          contextWith(authorizer),
+        )
+      )?.user;
     expect(await as({ "impersonate-group": "staff" })).toMatchObject({ name: "bob" });
     expect(await as({ "impersonate-extra-scope": "read" })).toMatchObject({ name: "bob" });
     expect(await as({ "impersonate-user": "system:serviceaccount:shop:web" })).toBeDefined();
     for (const [headers, what] of [
       [{ "impersonate-user": "system:kube-scheduler" }, "users"],
-      [{ "impersonate-group": "staff,system:masters" }, "groups"],
+      [{ "impersonate-group": ["staff", "system:masters"] }, "groups"],
       [{ "impersonate-uid": "7" }, "uids"],
-      [{ "impersonate-extra-scope": "read,write" }, "userextras/scope"],
+      [{ "impersonate-extra-scope": ["read", "write"] }, "userextras/scope"],
       [{ "impersonate-extra-other": "read" }, "userextras/other"],
     ] as const)
       await expect(as(headers)).rejects.toThrow(`cannot impersonate resource "${what}"`);
@@ -120,7 +143,7 @@ describe("impersonate() with constrained impersonation", () => {
   ])("allows only the permitted requests in mode %s", async (mode, resource, headers, groups) => {
     const authorizer = authorizerAllowing([listAs(mode), identity(mode, resource)]);
     const as = async (attributes: AccessAttributes) =>
-      impersonate(ADA, headers, () => ({ authorizer, attributes }));
+      impersonate(ADA, sending(headers), () => ({ authorizer, attributes }));
     expect(await as(LIST)).toEqual({
       user: { name: headers["impersonate-user"], groups },
       constraint: `impersonate:${mode}`,
@@ -130,7 +153,7 @@ describe("impersonate() with constrained impersonation", () => {
     );
     const withoutIdentity = authorizerAllowing([listAs(mode)]);
     await expect(
-      impersonate(ADA, headers, () => ({ authorizer: withoutIdentity, attributes: LIST })),
+      impersonate(ADA, sending(headers), () => ({ authorizer: withoutIdentity, attributes: LIST })),
     ).rejects.toThrow(`cannot impersonate:${mode} resource "${resource}"`);
   });
 
@@ -143,7 +166,7 @@ describe("impersonate() with constrained impersonation", () => {
       extra: { "authentication.kubernetes.io/node-name": ["n1"] },
     };
     const as = async (node: string) =>
-      impersonate(agent, { "impersonate-user": `system:node:${node}` }, () => ({
+      impersonate(agent, sending({ "impersonate-user": `system:node:${node}` }), () => ({
         authorizer,
         attributes: LIST,
       }));
@@ -161,9 +184,9 @@ describe("impersonate() with constrained impersonation", () => {
       const authorizer = authorizerAllowing([listAs("user-info"), all]);
       const attributes = LIST;
       const sent = { "impersonate-user": "bob", ...headers };
-      await expect(impersonate(ADA, sent, () => ({ authorizer, attributes }))).rejects.toThrow(
-        "not allowed with rights for certain requests",
-      );
+      await expect(
+        impersonate(ADA, sending(sent), () => ({ authorizer, attributes })),
+      ).rejects.toThrow("not allowed with rights for certain requests");
     },
   );
 });

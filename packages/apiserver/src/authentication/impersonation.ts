@@ -11,7 +11,8 @@
 import { type AccessAttributes, ApiError, isApiError, type User } from "@sagong/api";
 import { type Authorizer, requireAccess } from "@sagong/api/access";
 import { dnsSubdomainError } from "@sagong/api/meta";
-import { decodeExtraKey, decodeHeaderValue, headerValues } from "@sagong/client/rest";
+import { decodeExtraKey, decodeHeaderValue } from "@sagong/client/rest";
+import type { SentRequest } from "./authenticator.js";
 
 const EXTRA = "impersonate-extra-";
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
@@ -20,7 +21,7 @@ const ADMINS = "system:masters";
 const IDENTITY_GROUP = "authentication.k8s.io";
 const LEGACY = "impersonate";
 
-type Headers = Readonly<Record<string, string | undefined>>;
+type HeaderFields = Pick<SentRequest, "fieldsOf" | "headers">;
 
 export interface Impersonation {
   readonly user: User;
@@ -39,10 +40,10 @@ export interface ImpersonationContext {
 /** Returns undefined if the request impersonates nobody. Throws or rejects with `ApiError`. */
 export function impersonate(
   sender: User,
-  headers: Headers,
+  request: HeaderFields,
   context: () => ImpersonationContext,
 ): Promise<Impersonation> | undefined {
-  const other = parseImpersonation(headers);
+  const other = parseImpersonation(request);
   return other && authorizeImpersonation(sender, other, context());
 }
 
@@ -54,19 +55,19 @@ interface ImpersonatedUser {
   readonly extra: Readonly<Record<string, readonly string[]>>;
 }
 
-function parseImpersonation(headers: Headers): ImpersonatedUser | undefined {
+/** Reads each header field as one value, because a group such as `cn=staff,ou=shop` contains commas. */
+function parseImpersonation(request: HeaderFields): ImpersonatedUser | undefined {
+  const { headers } = request;
   // A fast check, because hardly any request uses impersonation.
   if (!Object.keys(headers).some((header) => header.startsWith("impersonate-"))) return undefined;
-  const textOf = (header: string): string => decodeHeaderValue(headers[header] ?? "");
-  const name = textOf("impersonate-user");
-  const groups = headerValues(headers["impersonate-group"]).map(decodeHeaderValue);
-  const uid = textOf("impersonate-uid") || undefined;
+  const valuesOf = (header: string): string[] => request.fieldsOf(header).map(decodeHeaderValue);
+  const [name] = valuesOf("impersonate-user");
+  const groups = valuesOf("impersonate-group");
+  const uid = valuesOf("impersonate-uid")[0] || undefined;
   const extra: Record<string, readonly string[]> = {};
   for (const header in headers) {
     if (header.startsWith(EXTRA))
-      extra[decodeExtraKey(header.slice(EXTRA.length))] = headerValues(headers[header]).map(
-        decodeHeaderValue,
-      );
+      extra[decodeExtraKey(header.slice(EXTRA.length))] = valuesOf(header);
   }
   if (name) return { name, groups, uid, extra };
   if (groups.length === 0 && uid === undefined && Object.keys(extra).length === 0) return undefined;

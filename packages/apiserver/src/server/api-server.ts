@@ -342,7 +342,7 @@ export class ApiServer {
       return joinControlPlane(this.#dependencies.keySharing, { request, response, user: sender });
     }
     const { authorizer } = this.#dependencies.registry;
-    const acting = impersonate(sender, request.headers, () => ({
+    const acting = impersonate(sender, request, () => ({
       authorizer,
       attributes: buildAttributes(request, route),
     }));

@@ -4,6 +4,7 @@
  */
 import type { User } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
+import { headerValues } from "@sagong/client/rest";
 import type { Metadata } from "@sagong/rpc";
 import type { AuditTrail } from "../../audit/audit-trail.js";
 import { impersonate } from "../../authentication/impersonation.js";
@@ -40,9 +41,11 @@ export function inProcessClients(
     own: new InProcessClient(dependencies),
     clientFor,
     clientOf: (sender, metadata) => {
+      // gRPC joins the values of a repeated key with commas.
+      const fields = { headers: metadata, fieldsOf: (key: string) => headerValues(metadata[key]) };
       // One connection carries many requests, so impersonation rights for specific requests do not
       // apply.
-      const acting = impersonate(sender, metadata, () => ({ authorizer }));
+      const acting = impersonate(sender, fields, () => ({ authorizer }));
       return acting ? acting.then(({ user }) => clientFor(user, sender)) : clientFor(sender);
     },
   };
