@@ -55,6 +55,17 @@ describe("planCronJob()", () => {
     expect(plan(cronJob(spec, status)).due).toBeUndefined();
   });
 
+  it("warns about a date that never occurs, but not about a leap day", () => {
+    expect(plan(cronJob({ schedule: "0 6 31 4 *" })).notes).toEqual([
+      {
+        type: "Warning",
+        reason: "InvalidSchedule",
+        message: "invalid schedule: 0 6 31 4 * : it never occurs",
+      },
+    ]);
+    expect(plan(cronJob({ schedule: "0 6 29 2 *" })).notes).toEqual([]);
+  });
+
   it("runs only the latest missed run, and warns if more than 100 runs were missed", () => {
     const planSince = (lastScheduleTime: string) => plan(cronJob({}, { lastScheduleTime }));
     const some = planSince("2026-01-01T10:20:00Z");

@@ -71,14 +71,11 @@ export function planCronJob(observation: CronJobObservation): CronJobPlan {
   const times = cronTimes(spec.schedule, spec.timeZone);
   const { dueMs, isLate, isMany } = latestDue(observation, times);
   const wakeAtMs = times.nextMs(dueMs ?? missedRunsStartMs(observation));
+  if (dueMs === undefined && wakeAtMs === undefined)
+    notes.push(warn("InvalidSchedule", `invalid schedule: ${spec.schedule} : it never occurs`));
   const next = dueMs === undefined ? undefined : jobAt(cronJob, dueMs);
   const isMade = jobs.some(({ metadata: { name } }) => name === next?.metadata.name);
   if (dueMs === undefined || next === undefined || isMade) return { ...rest, notes, wakeAtMs };
-  const warn = (reason: string, message: string): CronJobEvent => ({
-    type: "Warning",
-    reason,
-    message,
-  });
   if (isMany) {
     const advice = "Set or decrease .spec.startingDeadlineSeconds or check clock skew";
     notes.push(warn("TooManyMissedTimes", `too many missed start times. ${advice}`));
@@ -108,6 +105,10 @@ export function planCronJob(observation: CronJobObservation): CronJobPlan {
 
 export function activeReference(job: Job): ObjectReference {
   return { ...referenceTo(JOBS, job), resourceVersion: job.metadata.resourceVersion };
+}
+
+function warn(reason: string, message: string): CronJobEvent {
+  return { type: "Warning", reason, message };
 }
 
 /** Start of the period in which missed runs count. */
