@@ -222,6 +222,10 @@ spec:
     expect(await messageOf({ path, body: wrong, type: merge, method: "PATCH" })).toMatch(
       /^422 .*json: cannot unmarshal string into Go struct field DeploymentSpec\.spec\.replicas of type int32$/,
     );
+    const strategic = { path, type: "application/strategic-merge-patch+json", method: "PATCH" };
+    expect(await messageOf({ ...strategic, body: '{"metadata":{"labels":"a=b"}}' })).toMatch(
+      /^422 .*metadata\.labels of type map \(cannot restore map from string\)$/,
+    );
   });
 });
 

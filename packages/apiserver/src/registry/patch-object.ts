@@ -65,8 +65,26 @@ export function* patchObject(
     };
   } catch (error) {
     if (!(error instanceof FieldTypeError)) throw error;
-    throw refused(error.message);
+    throw refused(type === "strategic-merge" ? addConverterText(error.message) : error.message);
   }
+}
+
+const NOT_A_CONTAINER = /^json: cannot unmarshal (\w+).* of type (map|slice|struct)$/;
+const GO_KINDS: Readonly<Record<string, string>> = {
+  array: "slice",
+  number: "int64",
+  object: "map",
+};
+
+/**
+ * Adds the words of Kubernetes' converter, which decodes the result of a strategic merge. They name
+ * no field, so they do not replace the message.
+ */
+function addConverterText(message: string): string {
+  const [, got, wanted] = NOT_A_CONTAINER.exec(message) ?? [];
+  if (got === undefined) return message;
+  const from = wanted === "struct" ? "from:" : "from";
+  return `${message} (cannot restore ${wanted} ${from} ${GO_KINDS[got] ?? got})`;
 }
 
 function managedFieldsOf(tree: unknown): unknown {
