@@ -83,5 +83,7 @@ it("replacing a lease requires a resourceVersion", async () => {
     message:
       'leases.coordination.k8s.io "mine" is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update',
   });
+  const zero = { metadata: { name: "mine", resourceVersion: "0" } };
+  expect((await send("PUT", `${path}/mine`, zero)).json()).toEqual(refused.json());
   expect((await send("PUT", `${path}/mine`, made)).status).toBe(200);
 });

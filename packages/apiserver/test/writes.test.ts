@@ -17,6 +17,25 @@ async function patch(path: string, type: string, body: unknown): Promise<Answer>
   return server.send({ method: "PATCH", path, headers, body: JSON.stringify(body) });
 }
 
+it('the resourceVersion "0" counts as no version in each kind of write', async () => {
+  const path = `${CONFIG_MAPS}/zero`;
+  const by = (verb: string) =>
+    configMap("zero", { metadata: { name: "zero", resourceVersion: "0" }, data: { [verb]: "x" } });
+  const answers = [
+    await create(CONFIG_MAPS, by("create")),
+    await server.send({ method: "PUT", path, body: by("replace") }),
+    await patch(path, "merge-patch", by("patch")),
+    await server.send({
+      method: "PATCH",
+      path: `${path}?fieldManager=test`,
+      headers: { "content-type": "application/apply-patch+yaml" },
+      body: JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", ...by("apply") }),
+    }),
+  ];
+  expect(answers.map(({ status }) => status)).toEqual([201, 200, 200, 200]);
+  expect(at((await get(path)).json(), "data")).toEqual({ replace: "x", patch: "x", apply: "x" });
+});
+
 describe("create", () => {
   it("answers 201 with the server-generated fields", async () => {
     const answer = await create(`${CONFIG_MAPS}?fieldManager=test`, configMap("new"));

@@ -18,6 +18,7 @@ import {
 } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
+import { getExpectedVersion } from "./expected-version.js";
 import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";
 import {
   nowText,
@@ -115,7 +116,7 @@ async function tryCreate(
   const allocator = allocatorOf(kind);
   const { dryRun } = context;
   // Kubernetes checks this in its storage: after the validation, and not in a dry run.
-  if (object.metadata.resourceVersion && !dryRun)
+  if (getExpectedVersion(object.metadata) && !dryRun)
     throw badRequest("resourceVersion should not be set on objects to be created");
   if (dryRun && (await storage.get(key))) return undefined;
   return dependencies.quotas.write(admitted, async (beside) => {

@@ -26,6 +26,7 @@ import {
 } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
+import { getExpectedVersion } from "./expected-version.js";
 import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
 import {
@@ -131,7 +132,8 @@ function checkPreconditions(
   given: KubeObject,
   { metadata }: KubeObject,
 ): void {
-  const { resourceVersion, uid } = given.metadata;
+  const { uid } = given.metadata;
+  const resourceVersion = getExpectedVersion(given.metadata);
   const { name = "" } = metadata;
   if (uid !== undefined && uid !== metadata.uid)
     throw preconditionFailed(kind, name, { what: "UID", wanted: uid, found: metadata.uid });

@@ -26,6 +26,7 @@ import { timeText } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
 import { objectKey } from "../storage/key-path.js";
 import { evictPod } from "./evict-pod.js";
+import { getExpectedVersion } from "./expected-version.js";
 import type { SubresourceAccess } from "./subresource-access.js";
 import type { WriteTarget, WriteResult } from "./write-object.js";
 
@@ -237,7 +238,7 @@ export async function updateThroughAccessor(
  * none.
  */
 function requireResourceVersion(kind: KindDefinition, { metadata }: KubeObject): void {
-  if (kind.strategy.updatesUnconditionally || metadata.resourceVersion) return;
+  if (kind.strategy.updatesUnconditionally || getExpectedVersion(metadata)) return;
   const cause = {
     reason: "FieldValueInvalid",
     field: "metadata.resourceVersion",
