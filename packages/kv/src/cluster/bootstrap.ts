@@ -62,16 +62,17 @@ export class Bootstrap implements Gate {
   #open: () => void = () => {};
   #refuse: (error: unknown) => void = () => {};
   #hasWaited = false;
+  /** Ends the questions and pauses of the current round. */
+  #round = new AbortController();
+  /** Defined during the second round of questions (B6 in decide-bootstrap.ts). */
+  #firstPoint: LogPosition | undefined;
   #timers: Timer[] = [];
   #isAdmitted = false;
 
   constructor(options: BootstrapOptions) {
     this.#options = options;
     this.#tasks = new TaskGroup(options.onFatal);
-    const { members, memberId } = options.identity;
-    for (const { id, name } of members) {
-      if (id !== memberId) this.#answers.set(name, { kind: "silent", why: "not asked yet" });
-    }
+    this.#clearAnswers();
     this.#admitted = new Promise((resolve) => {
       this.#open = resolve;
     });
@@ -130,19 +131,26 @@ export class Bootstrap implements Gate {
     await this.#tasks.settled();
   }
 
+  #clearAnswers(): void {
+    const { members, memberId } = this.#options.identity;
+    for (const { id, name } of members) {
+      if (id !== memberId) this.#answers.set(name, { kind: "silent", why: "not asked yet" });
+    }
+  }
+
   async #queryPeer(peer: MemberIdentity): Promise<void> {
     const { identity, connectPeer, clock } = this.#options;
-    const { signal } = this.#abortController;
     const channel = connectPeer(peer);
     if (!channel) return;
     const backoff = new Backoff(RETRY);
     try {
-      while (!signal.aborted) {
+      while (!this.#abortController.signal.aborted) {
+        const { signal } = this.#round;
         const answer = await queryBootstrap(channel, identity, { timeoutMs: TIMEOUT_MS, signal });
-        if (signal.aborted) return;
+        if (signal.aborted) continue;
         this.#answers.set(peer.name, answer);
         this.#decide();
-        // The delay ends early only when the bootstrap ends.
+        // The delay ends early only when the round ends.
         await sleep(clock, backoff.nextMs(), signal);
       }
     } finally {
@@ -154,6 +162,7 @@ export class Bootstrap implements Gate {
     if (this.#abortController.signal.aborted) return;
     const decision = decideBootstrap(this.#question);
     if (decision.kind === "wait") return;
+    if (decision.kind === "ask-again") return this.#beginSecondRound(decision.point);
     this.#end();
     if (decision.kind === "refuse") return this.#refuseDataDir();
     if (decision.kind === "leave") return this.#options.onRemoved();
@@ -162,6 +171,14 @@ export class Bootstrap implements Gate {
       this.#isAdmitted = true;
       this.#open();
     });
+  }
+
+  #beginSecondRound(firstPoint: LogPosition): void {
+    const first = this.#round;
+    this.#round = new AbortController();
+    this.#firstPoint = firstPoint;
+    this.#clearAnswers();
+    first.abort(new Error("the first round is complete"));
   }
 
   #refuseDataDir(): void {
@@ -173,8 +190,12 @@ export class Bootstrap implements Gate {
   }
 
   get #question(): BootstrapInput {
-    const { mayHaveBegun } = this.#options;
-    return { answers: this.#answers, mayHaveBegun, hasWaited: this.#hasWaited };
+    return {
+      answers: this.#answers,
+      mayHaveBegun: this.#options.mayHaveBegun,
+      hasWaited: this.#hasWaited,
+      firstPoint: this.#firstPoint,
+    };
   }
 
   #scheduleProgressLog(ms: number): void {
@@ -193,6 +214,7 @@ export class Bootstrap implements Gate {
 
   #end(): void {
     this.#abortController.abort(new Error("the question is answered"));
+    this.#round.abort(this.#abortController.signal.reason);
     for (const timer of this.#timers) timer.cancel();
   }
 

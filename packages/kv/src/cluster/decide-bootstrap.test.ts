@@ -22,6 +22,13 @@ function decide(answers: readonly BootstrapAnswer[], more: Partial<BootstrapInpu
   });
 }
 
+/** Gives the same answers in both rounds. */
+function decideTwice(answers: readonly BootstrapAnswer[], more: Partial<BootstrapInput> = {}) {
+  const first = decide(answers, more);
+  if (first.kind !== "ask-again") throw new Error(`the first round ends with ${first.kind}`);
+  return decide(answers, { ...more, firstPoint: first.point });
+}
+
 describe("decideBootstrap()", () => {
   it("bootstraps a new cluster as soon as all members are up", () => {
     expect(decide([fresh, fresh])).toEqual({ kind: "begin", point: NOTHING });
@@ -46,7 +53,7 @@ describe("decideBootstrap()", () => {
   });
 
   it("lets a late member join at the most advanced log position of its peers", () => {
-    expect(decide([begunAnswer(9, { term: 2 }), begunAnswer(8, { term: 3 })])).toEqual({
+    expect(decideTwice([begunAnswer(9, { term: 2 }), begunAnswer(8, { term: 3 })])).toEqual({
       kind: "begin",
       point: { term: 3, lastTerm: 3, lastIndex: 8 },
     });
@@ -58,10 +65,23 @@ describe("decideBootstrap()", () => {
 
   it("lets a former participant rejoin if the operator asks to refill its data", () => {
     const answers = [begunAnswer(7, { knowsMember: true }), begunAnswer(6)];
-    expect(decide(answers, { mayHaveBegun: true })).toEqual({
+    expect(decideTwice(answers, { mayHaveBegun: true })).toEqual({
       kind: "begin",
       point: { term: 1, lastTerm: 1, lastIndex: 7 },
     });
+  });
+
+  it("asks again after an election, even if no answer has an entry", () => {
+    expect(decide([begunAnswer(0), begunAnswer(0)]).kind).toBe("ask-again");
+  });
+
+  it("keeps the first round's point if a leader has lost entries since", () => {
+    const firstPoint = { term: 1, lastTerm: 1, lastIndex: 7 };
+    expect(decide([begunAnswer(6), begunAnswer(6)], { firstPoint })).toEqual({
+      kind: "begin",
+      point: firstPoint,
+    });
+    expect(decide([begunAnswer(0), silent], { firstPoint, hasWaited: true }).kind).toBe("wait");
   });
 
   it("starts at once if the only other member has all committed entries", () => {

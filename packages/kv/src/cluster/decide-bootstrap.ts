@@ -18,6 +18,9 @@
  *    is lost.
  * B5 a single answer that the member was removed is enough: it refers to a committed change, and an
  *    id is never used again.
+ * B6 once there has been an election, B1 and B2 need a second answer of every member, to a question
+ *    that was sent after all first answers. The point covers both rounds. A leader may commit an entry
+ *    after one member's answer, and lose it in a crash before its own answer.
  *
  * This check cannot recognise one case: a majority has no data (some members were emptied, others
  * never started), and the members with data are silent. That looks like a new group.
@@ -45,10 +48,14 @@ export interface BootstrapInput {
   readonly mayHaveBegun: boolean;
   /** Members that start at the same time have had time to answer. */
   readonly hasWaited: boolean;
+  /** The result of the first round, if `answers` are those of the second (B6). */
+  readonly firstPoint?: LogPosition | undefined;
 }
 
 type BootstrapDecision =
   | { readonly kind: "begin"; readonly point: LogPosition }
+  /** The first round is complete, and the second must begin (B6). */
+  | { readonly kind: "ask-again"; readonly point: LogPosition }
   /** The member has taken part before. */
   | { readonly kind: "refuse" }
   /** The member no longer belongs to the group. */
@@ -56,7 +63,7 @@ type BootstrapDecision =
   | { readonly kind: "wait"; readonly for: string };
 
 export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
-  const { answers, mayHaveBegun, hasWaited } = question;
+  const { answers, mayHaveBegun, hasWaited, firstPoint } = question;
   const silent: string[] = [];
   const points: LogPosition[] = [];
   let isKnown = false;
@@ -68,10 +75,12 @@ export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
     isKnown ||= answer.knowsMember;
   }
   const majority = majorityOf(answers.size + 1);
-  const point = furthestLogPoint(points);
+  const point = furthestLogPoint(firstPoint ? [...points, firstPoint] : points);
+  const isFinal = firstPoint !== undefined || point.term === 0;
+  const afterAllAnswers = { kind: isFinal ? "begin" : "ask-again", point } as const;
   if (point.lastIndex === 0) {
-    const isEnough = hasWaited && answers.size - silent.length + 1 >= majority;
-    if (silent.length === 0 || isEnough) return { kind: "begin", point };
+    if (silent.length === 0) return afterAllAnswers;
+    if (hasWaited && answers.size - silent.length + 1 >= majority) return { kind: "begin", point };
     return { kind: "wait", for: silent.join(", ") };
   }
   if (isKnown && !mayHaveBegun) return { kind: "refuse" };
@@ -79,7 +88,7 @@ export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
     return { kind: "begin", point: { term: point.term, lastTerm: 0, lastIndex: 0 } };
   }
   if (silent.length > 0) return { kind: "wait", for: silent.join(", ") };
-  if (points.length >= majority) return { kind: "begin", point };
+  if (points.length >= majority) return afterAllAnswers;
   return {
     kind: "wait",
     for: `the data of ${majority - points.length} more members: only ${points.length} of ${answers.size + 1} have theirs`,

@@ -19,6 +19,7 @@ interface Voter {
 
 interface Candidate {
   readonly id: NodeId;
+  readonly runId: number | undefined;
   readonly log: RaftLog;
   readonly configuration: Configuration;
   send(message: Vote): void;
@@ -64,11 +65,11 @@ export function requestVotes(
   candidate: Candidate,
   campaign: Pick<Vote, "kind" | "term"> & { readonly transfer?: boolean },
 ): void {
-  const { id: from, log, configuration } = candidate;
+  const { id: from, runId, log, configuration } = candidate;
   const { kind, term, transfer = false } = campaign;
   const { lastIndex, lastTerm, committed: commit } = log;
   const commitTerm = log.termAt(commit) ?? 0;
-  const asked = { kind, from, term, lastIndex, lastTerm, transfer, commit, commitTerm };
+  const asked = { kind, from, term, lastIndex, lastTerm, transfer, commit, commitTerm, runId };
   for (const to of configuration.voters) if (to !== from) candidate.send({ ...asked, to });
 }
 

@@ -83,11 +83,15 @@ export interface Vote extends Envelope {
    */
   readonly commit: LogIndex;
   readonly commitTerm: Term;
+  /** Identifies the candidate's process (J4 in rejoin-after-disk-loss.ts). Older releases send none. */
+  readonly runId?: number | undefined;
 }
 
 export interface VoteResponse extends Envelope {
   readonly kind: "vote-response" | "pre-vote-response";
   readonly granted: boolean;
+  /** The `runId` of the request. Older releases do not repeat it. */
+  readonly runId?: number | undefined;
 }
 
 /** Leader to its own node: this follower needs entries that are compacted. Send it a snapshot (§7). */

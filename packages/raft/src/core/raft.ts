@@ -60,6 +60,8 @@ export class Raft {
   isIdle = false;
   /** The durations of the disk's current writes. The owner sets them. */
   diskWaits: DiskWriteDurations = NO_WAITS;
+  /** A positive number that no former process of this member has used. The owner sets it. */
+  runId: number | undefined;
   /** Messages since the owner last took them. */
   outbox: Message[] = [];
   readonly reads: LeaderReads;
@@ -425,10 +427,13 @@ export class Raft {
       term: granted ? message.term : this.term,
       kind: message.kind === "pre-vote" ? "pre-vote-response" : "vote-response",
       granted,
+      runId: message.runId,
     });
   }
 
   #onVoteResponse(message: VoteResponse): void {
+    // A former process may have asked in the same term, and then lost its disk (J4).
+    if (message.runId !== undefined && message.runId !== this.runId) return;
     // A vote from a slow disk may arrive after the candidate's timeout. It still counts.
     const isPreVote = message.kind === "pre-vote-response";
     if (isPreVote ? this.role !== "pre-candidate" : !this.#election.isOpen) return;

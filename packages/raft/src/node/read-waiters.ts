@@ -6,7 +6,6 @@
  * not match a new request, whose reads may have to see more.
  * W2 a reader only joins a request that has not been sent yet.
  */
-import { type Random, randomBelow } from "@sagong/base";
 import { ReadIndexRefusedError } from "../core/errors.js";
 import type { ReadAnswer } from "../core/leader-reads.js";
 import type { LogIndex } from "../core/types.js";
@@ -24,8 +23,8 @@ export class ReadWaiters {
   #new: Waiter[] = [];
   #lastContext: number;
 
-  constructor(random: Random) {
-    this.#lastContext = randomBelow(random, 2 ** 32) * 2 ** 20;
+  constructor(runId: number) {
+    this.#lastContext = runId;
   }
 
   /** Resolves with the index in the answer to the next request. */

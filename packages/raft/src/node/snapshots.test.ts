@@ -528,3 +528,19 @@ describe("forwarded reads", () => {
     expect(new Set(contexts).size).toBe(2);
   });
 });
+
+describe("requests for votes", () => {
+  it("name another process after each restart, so a late vote counts for no new campaign", async () => {
+    const runIds: (number | undefined)[] = [];
+    for (const seed of [1, 2]) {
+      const { node, transport } = await start({}, { applied: { index: 0, term: 0 }, seed });
+      transport.receiver.receive({ kind: "timeout-now", from: 2n, to: 1n, term: 5 });
+      await vi.waitFor(() => expect(transport.sent).toHaveLength(2));
+      const [request] = transport.sent;
+      if (request?.kind === "vote") runIds.push(request.runId);
+      await node.close();
+    }
+    expect(runIds).toEqual([expect.any(Number), expect.any(Number)]);
+    expect(new Set(runIds).size).toBe(2);
+  });
+});

@@ -13,7 +13,7 @@
  *
  * Owns the log storage, the transport and the ticks. Drives the state machine, but does not own it.
  */
-import { errorText, TaskGroup } from "@sagong/base";
+import { errorText, randomBelow, TaskGroup } from "@sagong/base";
 import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.js";
 import type { MemberChange } from "../core/configuration-change.js";
 import { isLogSlow } from "../core/disk-waits.js";
@@ -114,7 +114,10 @@ class Node implements RaftNode, MemberHost {
     this.#delayedApplies = new DelayedApplies(clock, () => this.#applyGuarded());
     this.#snapshots = new SnapshotTransfers(this);
     this.#compaction = new LogCompaction(this);
-    this.#reads = new ReadWaiters(random);
+    // Late answers to a former process must not match this one's requests for votes and reads.
+    const runId = randomBelow(random, 2 ** 32) * 2 ** 20 + 1;
+    this.raw.raft.runId = runId;
+    this.#reads = new ReadWaiters(runId);
     this.#proposals = new WaitingProposals(dependencies);
   }
 

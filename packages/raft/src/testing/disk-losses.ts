@@ -22,8 +22,8 @@ export function mayLoseDisk(
 }
 
 /**
- * Whether the member may start. A member without a disk must first ask all other members (J1 in
- * rejoin-after-disk-loss.ts).
+ * Whether the member may start. A member without a disk must first ask all other members twice
+ * (J1 in rejoin-after-disk-loss.ts).
  */
 export function mayStart({ random, members }: SimulatedGroup, member: SimulatedMember): boolean {
   const { answers } = member;
@@ -37,7 +37,8 @@ export function mayStart({ random, members }: SimulatedGroup, member: SimulatedM
     if (point) answers.set(asked.id, point);
   }
   if (others.some(({ id }) => !answers.has(id))) return false;
-  member.rejoinPoint = furthestLogPoint([...answers.values()]);
-  member.answers = undefined;
-  return true;
+  const firstPoint = member.rejoinPoint;
+  member.rejoinPoint = furthestLogPoint([...answers.values(), firstPoint ?? NOTHING]);
+  member.answers = firstPoint ? undefined : new Map();
+  return member.answers === undefined;
 }

@@ -49,6 +49,7 @@ export class SimulatedMember {
   #log: Entry[] = [];
   /** Number of `applied` entries that are flushed. A crash may remove later ones. */
   #flushed = 0;
+  #starts = 0;
 
   constructor(id: NodeId, confState: ConfState, group: SimulatedGroup) {
     this.id = id;
@@ -94,6 +95,7 @@ export class SimulatedMember {
         applied: this.applied.length,
       },
     );
+    this.node.raft.runId = ++this.#starts;
     if (this.rejoinPoint) this.node.raft.rejoin(this.rejoinPoint);
     this.node.raft.isIdle = idleFollowers !== RAFT_DEFAULTS.idleFollowers;
   }

@@ -17,6 +17,7 @@ const entry: fc.Arbitrary<Entry> = fc.record({
   kind: fc.constantFrom("normal" as const, "conf-change" as const),
   data,
 });
+const runId = fc.option(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), { nil: undefined });
 const envelope = { from: id, to: id, term: counter };
 const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({
@@ -60,6 +61,13 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     transfer: fc.boolean(),
     commit: counter,
     commitTerm: counter,
+    runId,
+  }),
+  fc.record({
+    ...envelope,
+    kind: fc.constantFrom("vote-response" as const, "pre-vote-response" as const),
+    granted: fc.boolean(),
+    runId,
   }),
   fc.record({
     ...envelope,

@@ -123,10 +123,12 @@ function messageToWire(message: Message): Mutable<PeerMessage> {
       wire.transfer = message.transfer;
       wire.commit = message.commit;
       wire.hintTerm = message.commitTerm;
+      wire.context = message.runId ?? 0;
       return wire;
     case "vote-response":
     case "pre-vote-response":
       wire.rejected = !message.granted;
+      wire.context = message.runId ?? 0;
       return wire;
     case "propose":
       wire.data = message.data;
@@ -229,12 +231,14 @@ export function messageFromWire(wire: PeerMessage): Message {
       const { transfer } = wire;
       const commitTerm = checkTermOrIndex(wire.hintTerm, "hint term");
       const log = { lastIndex: index, lastTerm: logTerm, commit, commitTerm };
-      return { kind, from, to, term, transfer, ...log };
+      return { kind, from, to, term, transfer, ...log, runId: context || undefined };
     }
     case PeerMessageKind.VOTE_RESPONSE:
-      return { kind: "vote-response", from, to, term, granted: !wire.rejected };
-    case PeerMessageKind.PRE_VOTE_RESPONSE:
-      return { kind: "pre-vote-response", from, to, term, granted: !wire.rejected };
+    case PeerMessageKind.PRE_VOTE_RESPONSE: {
+      const isPreVote = wire.kind === PeerMessageKind.PRE_VOTE_RESPONSE;
+      const kind = isPreVote ? "pre-vote-response" : "vote-response";
+      return { kind, from, to, term, granted: !wire.rejected, runId: context || undefined };
+    }
     case PeerMessageKind.PROPOSE:
       return { kind: "propose", from, to, term, data: wire.data };
     case PeerMessageKind.READ_INDEX:

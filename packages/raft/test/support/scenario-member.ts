@@ -42,6 +42,7 @@ export class ScenarioMember {
   #snapshot: SnapshotMetadata;
   #log: Entry[];
   #writing: Ready | undefined;
+  #starts = 0;
 
   constructor(
     config: Pick<ScenarioConfig, "nodeId" | "voters"> & Partial<RaftConfig>,
@@ -182,12 +183,14 @@ export class ScenarioMember {
   }
 
   #open(): RawNode {
-    return new RawNode(this.config, {
+    const node = new RawNode(this.config, {
       hardState: this.#hardState,
       snapshot: this.#snapshot,
       entries: [...this.#log],
       applied: this.#snapshot.index,
     });
+    node.raft.runId = ++this.#starts;
+    return node;
   }
 }
 
