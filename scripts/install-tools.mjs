@@ -11,6 +11,7 @@
  * - Patroni, which fails over PostgreSQL with the store;
  * - mmdebstrap, sshd, WireGuard, patchelf, nmap and tcpdump for the servers of deployments;
  * - libfaketime, for clusters on a fast clock;
+ * - Spin, which checks the model of Raft;
  * - pebble, an ACME server for tests;
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
@@ -83,6 +84,7 @@ const DEBIAN = {
   setfattr: "attr",
   skopeo: "skopeo",
   slirp4netns: "slirp4netns",
+  spin: "spin",
   sshd: "openssh-server",
   "systemd-analyze": "systemd",
   tcpdump: "tcpdump",

@@ -9,6 +9,7 @@ await runNamedScript("verify", {
   "simulate-space": "members that fill small disks and quotas, and their cure, in virtual time",
   "simulate-rollout": "the control plane in virtual time, with each kind of workload",
   "simulate-mutants": "the simulator itself: it must find each known mistake",
+  model: "a model of early commits, rejoining and repair: every state within bounds (needs spin)",
   journeys: "the system tests that are too slow for CI (Linux, root)",
   repetitions: "tests of the long suites with more versions of kubectl, rounds and seeds",
   flakes: "chosen tests many times, under load and shuffled, with a ranking of the failures",
