@@ -6,7 +6,8 @@ import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { expect, it, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import type { StartApiServerOptions } from "../src/server/api-server-options.js";
 import { startApiServer } from "../src/server/start-api-server.js";
 import { openOneMemberStore } from "./storage/one-member-store.js";
 
@@ -20,7 +21,8 @@ const LOOPBACK = Object.values(networkInterfaces()).some((all) =>
   ? "::1"
   : "127.0.0.1";
 
-it("a ready API server has created the initial namespaces", async () => {
+/** Starts a server, and returns a function that requests a path and returns the status. */
+async function start(options: Partial<StartApiServerOptions> = {}) {
   const dir = mkdtempSync(join(tmpdir(), "sagong-ready-"));
   const store = await openOneMemberStore();
   const server = await startApiServer(
@@ -31,19 +33,29 @@ it("a ready API server has created the initial namespaces", async () => {
       bindAddress: LOOPBACK,
       securePort: 0,
       version: "0.0.0",
+      ...options,
     },
     { clock: realClock(), random: seededRandom(1), logger: silentLogger },
   );
+  onTestFinished(async () => {
+    await server.close();
+    await store.close();
+    rmSync(dir, { recursive: true });
+  }, 120_000);
   const admin = await server.pki.clientCertificate("admin", {
     commonName: "kubernetes-admin",
     organization: "system:masters",
   });
-  const statusOf = async (path: string): Promise<number | undefined> => {
-    const asked = request(`${server.url}${path}`, { ca: server.pki.ca, ...admin, agent: false });
+  return async (path: string, identity: object = admin): Promise<number | undefined> => {
+    const asked = request(`${server.url}${path}`, { ca: server.pki.ca, ...identity, agent: false });
     const [answer] = (await once(asked.end(), "response")) as [IncomingMessage];
     answer.resume();
     return answer.statusCode;
   };
+}
+
+it("a ready API server has created the initial namespaces", async () => {
+  const statusOf = await start();
   // The server already listens, but has not created the namespaces yet.
   expect(await statusOf("/livez")).toBe(200);
   await vi.waitFor(async () => expect(await statusOf("/readyz")).toBe(200), { timeout: 60_000 });
@@ -56,7 +68,17 @@ it("a ready API server has created the initial namespaces", async () => {
     "autoregister-completion",
   ])
     await expect.poll(() => statusOf(`/readyz/${check}`), { timeout: 60_000 }).toBe(200);
-  await server.close();
-  await store.close();
-  rmSync(dir, { recursive: true });
 }, 120_000);
+
+it.each([
+  [undefined, 401],
+  [true, 200],
+])(
+  "with AlwaysAllow and anonymous: %s, a request without a user gets %i",
+  async (anonymous, code) => {
+    const authorization = [{ type: "RBAC" }, { type: "AlwaysAllow" }] as const;
+    const statusOf = await start({ authorization, authentication: { anonymous } });
+    expect(await statusOf("/api", {})).toBe(code);
+  },
+  120_000,
+);

@@ -82,7 +82,9 @@ async function openApiServer(
   const base = { ...dependencies, ...network, ...storage, nodeClient, workers };
   const { registry, webhooks, access } = await openRegistry(options, base);
   const local = { ...base, registry, client: new InProcessClient({ ...base, registry }) };
-  const authentication = await openAuthentication(methods, { ...local, pkiDir, clusterCa: pki.ca });
+  const isAllAllowed = options.authorization?.some(({ type }) => type === "AlwaysAllow");
+  const authenticating = { ...local, pkiDir, clusterCa: pki.ca, isAllAllowed };
+  const authentication = await openAuthentication(methods, authenticating);
   opened.add(() => authentication.close());
   const identityHeaders = methods.requestHeader;
   const aggregation = openAggregation({ ...local, proxyClient, identityHeaders });
