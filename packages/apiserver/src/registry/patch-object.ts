@@ -69,7 +69,7 @@ export function* patchObject(
   }
 }
 
-const NOT_A_CONTAINER = /^json: cannot unmarshal (\w+).* of type (map|slice|struct)$/;
+const NOT_A_CONTAINER = /^json: cannot unmarshal (\w+) .* of type (map|slice|struct)$/;
 const GO_KINDS: Readonly<Record<string, string>> = {
   array: "slice",
   number: "int64",
