@@ -44,7 +44,8 @@ import {
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
 import type { JobThread } from "../mvcc/job-host.js";
-import type { HashResult, MvccStore } from "../mvcc/mvcc-store.js";
+import type { HashResult } from "../mvcc/hash-store.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { Steps, Wait } from "../mvcc/steps.js";
 import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.js";
 import type { StepDriver } from "../state/step-driver.js";

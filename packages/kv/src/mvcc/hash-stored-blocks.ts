@@ -26,7 +26,7 @@ interface HashOptions {
   readonly isHashed: (version: RetainedVersion) => boolean;
 }
 
-interface HashedStore {
+export interface HashedStore {
   readonly log: VersionLog;
   readonly index: KeyIndex;
 }

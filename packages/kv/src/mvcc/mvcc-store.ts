@@ -22,19 +22,13 @@ import { type Change, changeType, StoredChange } from "./change.js";
 import { changesOfKeys } from "./changes-of-keys.js";
 import { CleanUp } from "./clean-up.js";
 import { DiskReads } from "./disk-reads.js";
-import { hashStoredBlocks } from "./hash-stored-blocks.js";
+import { hashAsEtcd, type HashResult, hashState } from "./hash-store.js";
 import type { JobThread } from "./job-host.js";
-import {
-  isRetained,
-  type RetainedRange,
-  type RetainedVersion,
-  visitRetainedVersions,
-} from "./kept-versions.js";
 import { contains, isSingleKey, type KeyRange, keyRange } from "./key-range.js";
 import type { IndexEntry } from "./keys/index-entry.js";
 import type { KeyIndex } from "./keys/key-index.js";
 import { OperationCounts } from "./operation-counts.js";
-import { BEFORE_ALL, endOf, type Revision } from "./revision.js";
+import { endOf, type Revision } from "./revision.js";
 import type { Offload } from "./running-job.js";
 import { scrub } from "./scrub.js";
 import type { Steps, Wait } from "./steps.js";
@@ -43,17 +37,10 @@ import { StorePhase } from "./store-phase.js";
 import { StoredData } from "./stored-data.js";
 import { trimView } from "./trim-view.js";
 import { type Version, VersionHead } from "./version-bytes.js";
-import { EtcdHash, StateHash } from "./version-hash.js";
 import type { VersionLocation, VersionLog } from "./version-log.js";
 import type { LeaseIndex } from "./keys/lease-index.js";
 
 interface MvccState {
-  readonly revision: number;
-  readonly compactRevision: number;
-}
-
-export interface HashResult {
-  readonly hash: number;
   readonly revision: number;
   readonly compactRevision: number;
 }
@@ -441,57 +428,12 @@ export class MvccStore {
    */
   hash(asked: number, thread?: JobThread): Steps<HashResult, Wait> {
     const isLarge = this.log.bytes >= this.limits.verifiedAtStartBytes;
-    return this.#hash(asked, (range) => this.#hashState(range, isLarge ? thread : undefined));
+    return hashState(this, asked, isLarge ? thread : undefined);
   }
 
   /** Like `hash`, but computes etcd's hash and leaves out the `hidden` keys. */
   hashKv(asked: number, hidden?: KeyRange): Steps<HashResult, Wait> {
-    return this.#hash(asked, (range) => this.#hashAsEtcd(range, hidden));
-  }
-
-  *#hash(
-    asked: number,
-    begin: (range: RetainedRange) => Steps<number, Wait>,
-  ): Steps<HashResult, Wait> {
-    const range = { revision: this.readRevision(asked), compactRevision: this.#compactRevision };
-    for (const steps = begin(range); ;) {
-      const { done, value } = steps.next();
-      if (done) return { hash: value, ...range };
-      yield value;
-      if (this.#compactRevision !== range.compactRevision) throw new StoreError("compacted");
-    }
-  }
-
-  *#hashState(range: RetainedRange, thread?: JobThread): Steps<number, Wait> {
-    const hash = new StateHash();
-    const { compactRevision } = range;
-    const isHashed = (version: RetainedVersion): boolean =>
-      isRetained(this.index, version, compactRevision) && !this.#isKeptForWatches(version);
-    const from = thread
-      ? yield* hashStoredBlocks(this, { hash, range, thread, isHashed })
-      : BEFORE_ALL;
-    yield* visitRetainedVersions(this, { ...range, from }, (version) => {
-      if (!this.#isKeptForWatches(version)) hash.add(version);
-    });
-    return hash.value;
-  }
-
-  *#hashAsEtcd(range: RetainedRange, hidden?: KeyRange): Steps<number, Wait> {
-    const hash = new EtcdHash(this, range);
-    yield* visitRetainedVersions(this, range, (version) => {
-      if (hidden && contains(hidden, toBinaryString(version.head.key))) return;
-      if (!this.#isKeptForWatches(version)) hash.add(version);
-    });
-    return hash.value;
-  }
-
-  /**
-   * Whether the compacted revision changed the key again after this version. etcd and earlier Sagong
-   * releases remove such a version when they compact at its revision, so hashes must skip it.
-   */
-  #isKeptForWatches({ head, revision: { main, sub } }: RetainedVersion): boolean {
-    if (main !== this.#compactRevision) return false;
-    return this.index.find(toBinaryString(head.key), endOf(main))?.sub !== sub;
+    return hashAsEtcd(this, asked, hidden);
   }
 }
 
