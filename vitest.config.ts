@@ -87,6 +87,7 @@ export default defineConfig({
           // Tests beside the source that need root or other programs, or are slow.
           name: "long",
           include: besideSource(".long.test"),
+          exclude: JOURNEYS,
           ...unitSettings,
           ...longSettings,
           testTimeout: 60_000,

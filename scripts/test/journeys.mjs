@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The system tests that do not fit into CI's 35 minutes, slowest first. `npm run verify -- journeys`
+ * The tests that do not fit into CI's 35 minutes, slowest first. `npm run verify -- journeys`
  * runs them. The store's safety checks, old data and compatibility never belong here.
  * @type {string[]}
  */
@@ -59,5 +59,15 @@ export const JOURNEYS = [
   "test/kubernetes/controller-managers.test.ts",
   "test/network/scale-to-zero.test.ts",
   "test/machines/offline.test.ts",
+  "scripts/verify/mutants/mutant-processes.long.test.mjs",
+  "scripts/bench/envtest/start-sequence.long.test.mjs",
+  "test/network/machine-network.test.ts",
+  "test/kubernetes/controller-rights.test.ts",
+  "test/kubernetes/grpc-js.test.ts",
+  "test/machines/built-images.test.ts",
+  "test/machines/service.test.ts",
+  "test/network/churn.test.ts",
+  "test/why/original.test.ts",
+  "test/kubernetes/original-controllers.test.ts",
   "test/console/original.test.ts",
 ];

@@ -25,7 +25,6 @@ const SLOWEST = [
   "test/store/oracle.test.ts",
   "test/package/docs.test.ts",
   "test/store/heap.test.ts",
-  "scripts/verify/mutants/mutant-processes.long.test.mjs",
   "packages/robustness/src/simulation/simulate.long.test.ts",
   "packages/orchestrator/test/cluster.long.test.ts",
   "packages/cli/test/planted-text.long.test.ts",

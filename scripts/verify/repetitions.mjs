@@ -9,10 +9,11 @@ const HELP = `npm run verify -- repetitions
   Runs what the long suites leave out, because it repeats their checks: the scenarios with each
   version of kubectl, ten kills of a leader, three members that follow an etcd, more seeds of the
   API server's rebuilds, each Compose project both with and without root, rolling upgrades from
-  each release, and the package under each test runner. Needs \`npm run tools\`.`;
+  each release, the README in bash, and the package under each test runner. Needs \`npm run tools\`.`;
 
 const FILES = [
   "test/package/package.test.ts",
+  "test/package/readme.test.ts",
   "test/kubernetes/scenarios.test.ts",
   "test/kubernetes/mcp.test.ts",
   "test/compose/compose.test.ts",

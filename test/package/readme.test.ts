@@ -10,12 +10,15 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { shellBlocksOf } from "../support/paste-problems.js";
+import { REPEATS_ALL } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { InteractiveShell, type ShellName } from "./terminal/interactive-shell.js";
 
 const START_FLAGS = "--port-offset 3700 --container-runtime process";
+/** zsh is the stricter one. */
+const SHELLS: ShellName[] = REPEATS_ALL ? ["bash", "zsh"] : ["zsh"];
 const READY = /Ctrl-C stops everything/;
 const WAIT_MS = 120_000;
 const POLL_MS = 1_000;
@@ -41,7 +44,7 @@ describe.skipIf(!findTool("script") || !findTool("zsh"))("in an interactive shel
   });
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-  it.each(["bash", "zsh"] as const)("%s: the README survives a killed leader", async (name) => {
+  it.each(SHELLS)("%s: the README survives a killed leader", async (name) => {
     const [first, second] = openTerminals(name, SYSTEM_PATH);
     const [start, killLeader = "", ...others] = readBlocks("README.md");
     expect(others).toEqual([]);
@@ -55,7 +58,7 @@ describe.skipIf(!findTool("script") || !findTool("zsh"))("in an interactive shel
     await expectKilledLeader(first, second);
   });
 
-  it.each(["bash", "zsh"] as const)("%s: the tour does what it says", async (name) => {
+  it.each(SHELLS)("%s: the tour does what it says", async (name) => {
     const [first, second] = openTerminals(name, `${clone}/node_modules/.bin:${SYSTEM_PATH}`);
     const blocks = readBlocks("docs/develop/tour.md");
     const next = (): string => blocks.shift() ?? assert.fail("The tour has no further block");
