@@ -26,7 +26,8 @@ const LARGE_VALUE_BYTES = 1_500_000;
 /** Keeps a fast disk from filling up. */
 const LARGE_PUTS_PER_SECOND_MAX = 20;
 const DELETED_VALUE_BYTES = 300;
-const DELETION_LIMIT_MS = 600_000;
+/** A deletion that takes longer counts as a failure. */
+const DELETION_LIMIT_MS = 300_000;
 const LIVEZ_PAUSE_MS = 20;
 
 /** @type {Figure} */
@@ -195,7 +196,9 @@ async function deleteWatchedKeys(cluster, context) {
       deleteAndWatch(endpoint, keys.prefix, context).finally(() => stopping.abort()),
       findSlowestAnswer(`${endpoint}/livez`, stopping.signal),
     ]);
-    check(cluster, "events had a previous value", { asked: keys.count, done: events });
+    if (events !== undefined) {
+      check(cluster, "events had a previous value", { asked: keys.count, done: events });
+    }
     const status = readFileSync(`/proc/${child?.pid}/status`, "utf8");
     const peakMiB = Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1024;
     return { peakMiB, livezMs, ms: performance.now() - began, failures };
@@ -219,7 +222,8 @@ function deleteAndWatch(endpoint, prefix, { say }) {
       const whole = events.filter(({ prevKv }) => prevKv?.value.length === DELETED_VALUE_BYTES);
       if (events.length > 0) return { events: whole.length, failures: await failures };
     }
-    throw new Error(`the watch got no event in ${DELETION_LIMIT_MS} ms`);
+    say(`the watch got no event in ${DELETION_LIMIT_MS} ms`);
+    return { events: undefined, failures: 1 + (await failures) };
   });
 }
 
