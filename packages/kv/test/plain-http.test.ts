@@ -1,4 +1,7 @@
 /** Tests the client port without gRPC, as monitoring, curl and tools without proto files use it. */
+import { once } from "node:events";
+import { request } from "node:http";
+import { json } from "node:stream/consumers";
 import { encodeUtf8 } from "@sagong/base";
 import { FileDescriptorProto, ServerReflectionService } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -84,6 +87,15 @@ describe("the client port", () => {
     expect(response.status).toBe(400);
     const message = "etcdserver: key is not provided";
     expect(await response.json()).toEqual({ error: message, code: 3, message, details: [] });
+  });
+
+  // Java's HTTP client and `curl --http2` make this offer.
+  it("reads the body of a request that offers an upgrade to HTTP/2", async () => {
+    const headers = { connection: "Upgrade", upgrade: "h2c" };
+    const url = `${firstMember().store.clientUrls[0]}/v3/kv/put`;
+    const sent = request(url, { method: "POST", headers, agent: false }).end('{"key":"YQ=="}');
+    const [response] = await once(sent, "response");
+    expect(await json(response)).toMatchObject({ header: { revision: expect.any(String) } });
   });
 
   it("serves memory and Raft status at /debug/vars", async () => {

@@ -124,11 +124,17 @@ export class ConnectionListener {
     this.#options = options;
     this.#clock = clock;
     this.#places = new ConnectionLimit(options.connectionsMax ?? defaultConnectionsMax());
-    const limits = {
+    const isHandledUpgrade = ({ headers }: IncomingMessage): boolean =>
+      options.upgradeProtocols?.includes(headers.upgrade?.toLowerCase() ?? "") ?? true;
+    const settings = {
       keepAliveTimeout: IDLE_TIMEOUT_MS,
-      ...(options.upgrade && { maxHeaderSize: UPGRADE_HEAD_BYTES_MAX }),
+      ...(options.upgrade && {
+        maxHeaderSize: UPGRADE_HEAD_BYTES_MAX,
+        // Node 26 reads the body of an upgrade request, so it must know the decision in advance.
+        shouldUpgradeCallback: isHandledUpgrade,
+      }),
     };
-    this.#http = createHttpServer(limits, (request, response) => {
+    this.#http = createHttpServer(settings, (request, response) => {
       if (this.#isClosing) response.setHeader("connection", "close");
       this.#answers.set(request.socket, response);
       this.#unfinished.add(response);
@@ -141,14 +147,13 @@ export class ConnectionListener {
     // Node's types do not contain this option.
     Object.assign(this.#http, { httpAllowHalfOpen: true });
     if (options.upgrade) {
-      const { upgrade, upgradeProtocols } = options;
+      const { upgrade } = options;
       this.#http.on("upgrade", (request, socket, head) => {
-        const wanted = request.headers.upgrade?.toLowerCase() ?? "";
-        if (upgradeProtocols?.includes(wanted) ?? true) {
+        if (isHandledUpgrade(request)) {
           socket.allowHalfOpen = false;
           return upgrade(request, socket, head);
         }
-        // Node reads neither a body nor another request from this connection. So the request is
+        // Node 20 lacks that callback, and reads nothing more from this connection. So the request is
         // parsed again, without its `upgrade` header.
         socket.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
         this.#http.emit("connection", socket);
