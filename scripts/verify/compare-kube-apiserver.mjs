@@ -42,7 +42,7 @@ const folder = mkdtempSync(`${tmpdir()}/sagong-compare-`);
 
 /**
  * @param {Server} server @param {string} path @param {object} [body]
- * @returns {Promise<{ status: number, answer: { metadata?: { name?: string }, message?: string } }>}
+ * @returns {Promise<{ status: number, answer: { metadata?: { name?: string, resourceVersion?: string, labels?: object }, message?: string } }>}
  */
 async function send({ url, options, headers: own }, path, body) {
   const headers = { ...own, "content-type": "application/json" };
@@ -55,15 +55,27 @@ async function send({ url, options, headers: own }, path, body) {
 }
 
 /**
+ * Reads an object through both servers, and again if a controller has changed it in between.
+ * @param {Server} theirs @param {Server} ours @param {string} path
+ */
+async function readOneVersion(theirs, ours, path) {
+  for (;;) {
+    const right = await send(theirs, path);
+    const own = await send(ours, path);
+    const [first, second] = [right, own].map(({ answer }) => answer.metadata?.resourceVersion);
+    if (!first || !second || first === second) return { right, own };
+  }
+}
+
+/**
  * Fields of `theirs` that are missing or different in `ours`. Additional fields of `ours` come from
  * a later release and do not count.
  * @param {unknown} theirs @param {unknown} ours @param {string} [path] @returns {readonly string[]}
  */
 function differences(theirs, ours, path = "") {
-  // Go writes null for empty values.
-  if (theirs === null || /\.(managedFields|selfLink)$/.test(path)) return [];
+  if (/\.(managedFields|selfLink)$/.test(path)) return [];
   const isList = Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length;
-  const isTree = typeof theirs === "object" && !Array.isArray(theirs);
+  const isTree = [theirs, ours].every((one) => one?.constructor === Object);
   if (theirs === ours) return [];
   if (!isList && !isTree)
     return [`${path}: ${JSON.stringify(theirs)}, ours ${JSON.stringify(ours)}`];
@@ -82,6 +94,8 @@ const server = around.addServer(`${folder}/ours`, [
 ]);
 const reference = new KubeApiServer(`${folder}/theirs`);
 let found = 0;
+/** Label keys of the objects that Sagong has created, in their order. @type {string[]} */
+const ownLabels = [];
 try {
   around.store.start();
   await around.store.ready();
@@ -100,7 +114,7 @@ try {
     await send(one, "/api/v1/namespaces", { metadata: { name: namespace } });
     const objects = storedObjects(namespace);
     let alike = 0;
-    for (const { path, object } of objects) {
+    for (const [i, { path, object }] of objects.entries()) {
       const { status, answer } = await send(one, path, object);
       const stored = `${path}/${answer.metadata?.name}`;
       if (status !== 201) {
@@ -108,12 +122,17 @@ try {
         found++;
         continue;
       }
-      const [right, own] = [await send(theirs, stored), await send(ours, stored)];
+      const { right, own } = await readOneVersion(theirs, ours, stored);
       if (/^no kind .* is registered for version/.test(right.answer.message ?? "")) {
         console.log(`${stored}: stored in a version that came with a later release than theirs`);
         continue;
       }
-      const differing = differences(right.answer, own.answer);
+      const labels = Object.keys(right.answer.metadata?.labels ?? {}).join();
+      ownLabels[i] ??= labels;
+      const differing = [
+        ...differences(right.answer, own.answer),
+        ...differences(labels, ownLabels[i], ".metadata.labels of a new object"),
+      ];
       for (const difference of differing) console.log(`${stored}${difference}`);
       found += differing.length;
       if (differing.length === 0) alike++;

@@ -134,6 +134,20 @@ describe("a job", () => {
     expect(at(read, "metadata.labels")).toEqual(labels);
   });
 
+  it("gets the generated labels beside its template's, unless it has labels of its own", async () => {
+    const template = { ...JOB.template, metadata: { labels: { app: "a" } } };
+    expect(at(await create("shared", { template }), "metadata.labels")).toMatchObject({
+      app: "a",
+      "job-name": "shared",
+    });
+    const body = {
+      metadata: { name: "labelled", labels: { app: "a" } },
+      spec: { ...JOB, template },
+    };
+    const labelled = await server.send({ method: "POST", path, body });
+    expect(at(labelled.json(), "metadata.labels")).toEqual({ app: "a" });
+  });
+
   it("defaults the status of a pod failure condition to True", async () => {
     const rule = { action: "FailJob", onPodConditions: [{ type: "DisruptionTarget" }] };
     const job = await create("failing", { podFailurePolicy: { rules: [rule] } });

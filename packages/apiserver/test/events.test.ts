@@ -55,6 +55,18 @@ describe("events of both groups", () => {
     expect(core["metadata"]).toEqual(made.json()["metadata"]);
   });
 
+  it("have Go's empty values in JSON, and can be written back as they were read", async () => {
+    const made = (await create(GROUP, event("empty"))).json();
+    expect(made).toMatchObject({ deprecatedSource: {}, deprecatedLastTimestamp: null });
+    const unset = { source: {}, firstTimestamp: null, lastTimestamp: null };
+    const listed = await server.send({ path: `${CORE}?fieldSelector=metadata.name=empty` });
+    expect(listed.json()).toMatchObject({ items: [unset] });
+    expect((await server.send({ method: "PUT", path: `${GROUP}/empty`, body: made })).status).toBe(
+      200,
+    );
+    await server.send({ method: "DELETE", path: `${GROUP}/empty` });
+  });
+
   it("written through core can be read in the events.k8s.io format", async () => {
     const body = {
       metadata: { name: "old" },

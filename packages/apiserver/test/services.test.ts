@@ -40,6 +40,35 @@ describe("a service", () => {
     expect((await create("other", other)).status).toBe(201);
   });
 
+  it("releases its own node port when a patch removes it, not the port that the patch names", async () => {
+    const specOf = (nodePort: number): object => ({
+      type: "NodePort",
+      ports: [{ port: 80, nodePort }],
+    });
+    await create("neighbour", specOf(30_011));
+    const metadata = { name: "leaving", finalizers: ["example.com/hold"] };
+    await server.send({ method: "POST", path: SERVICES, body: { metadata, spec: specOf(30_012) } });
+    const path = `${SERVICES}/leaving`;
+    await server.send({ method: "DELETE", path });
+    const headers = { "content-type": "application/merge-patch+json" };
+    const body = JSON.stringify({ metadata: { finalizers: null }, spec: specOf(30_011) });
+    expect((await server.send({ method: "PATCH", path, headers, body })).status).toBe(200);
+    expect((await create("second-holder", specOf(30_011))).status).toBe(422);
+    expect((await create("successor", specOf(30_012))).status).toBe(201);
+  });
+
+  it("is refused with an invalid annotation for source ranges", async () => {
+    const annotations = {
+      "service.beta.kubernetes.io/load-balancer-source-ranges": "10.0.0.0/8, x",
+    };
+    const body = {
+      metadata: { name: "ranges", annotations },
+      spec: { type: "LoadBalancer", ports: PORTS },
+    };
+    const answer = await server.send({ method: "POST", path: SERVICES, body });
+    expect(textAt(answer.json(), "message")).toContain('source-ranges]: Invalid value: "x"');
+  });
+
   it("gets a node port for each port that an update adds", async () => {
     await create("more", { type: "NodePort", ports: [{ name: "a", port: 80 }] });
     const ports = [

@@ -58,3 +58,26 @@ it("creating a network policy returns a warning unless all nodes enforce it", as
   );
   await server.close();
 });
+
+it("a write returns a warning about a field that is not applied, also beside an error", async () => {
+  const server = await openServer();
+  const path = "/apis/storage.k8s.io/v1/storageclasses";
+  const body = { metadata: { name: "a" }, provisioner: "sagong.dev/local", parameters: { a: "1" } };
+  for (const status of [201, 409]) {
+    const answer = await server.send({ method: "POST", path, body });
+    expect(answer.status).toBe(status);
+    expect(answer.headers["warning"]).toContain("parameters: not applied by Sagong");
+  }
+  await server.close();
+});
+
+it("creating a BackendTLSPolicy returns a warning that the gateway ignores it", async () => {
+  const server = await openServer();
+  const { unattended: _how, ...kind } = UNATTENDED;
+  const group = "gateway.networking.k8s.io";
+  server.cluster.registry.catalogue.add({ ...kind, group, resource: "backendtlspolicies" });
+  const path = `/apis/${group}/v1/namespaces/default/backendtlspolicies`;
+  const made = await server.send({ method: "POST", path, body: { metadata: { name: "a" } } });
+  expect(made.headers["warning"]).toContain("neither encrypts nor verifies connections");
+  await server.close();
+});

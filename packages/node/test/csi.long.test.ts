@@ -161,7 +161,7 @@ it("resizes the file system of an expanded disk", async () => {
 });
 
 it("publishes an ephemeral volume with pod info, without attaching or staging it", async () => {
-  const spec = { podInfoOnMount: true, volumeLifecycleModes: ["Ephemeral"] };
+  const spec = { podInfoOnMount: true, volumeLifecycleModes: ["Ephemeral", "Persistent"] };
   await cluster.client.create(CSI_DRIVERS, { metadata: { name: DRIVER }, spec });
   driver.calls.length = 0;
   driver.error = "the storage is full";
@@ -208,4 +208,15 @@ it("unmounts volumes of a previous agent after a restart", async () => {
   await cluster.remove("long", 0);
   await cluster.waitUntilGone("long");
   await eventually(() => expect(driver.calls.at(-1)).toContain("unpublish"));
+});
+
+it("refuses an ephemeral volume if the driver's object allows only persistent ones", async () => {
+  await cluster.client.delete(CSI_DRIVERS, { name: DRIVER });
+  await cluster.client.create(CSI_DRIVERS, { metadata: { name: DRIVER }, spec: {} });
+  await run("refused", "true", { csi: { driver: DRIVER } });
+  await eventually(async () =>
+    expect((await cluster.events("refused")).join()).toContain(
+      `volume mode "Ephemeral" not supported by driver ${DRIVER} (only supports ["Persistent"])`,
+    ),
+  );
 });

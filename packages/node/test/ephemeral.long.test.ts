@@ -20,8 +20,13 @@ afterAll(() => cluster.close());
 const main = { name: "main", command: ["sleep", "1000"] };
 
 /** Adds an ephemeral container, as kubectl debug does. */
-const look = async (pod: string, name: string, script: string): Promise<Pod> => {
-  const container = { name, image: "tools", command: ["sh", "-c", script] };
+const look = async (
+  pod: string,
+  name: string,
+  script: string,
+  targetContainerName?: string,
+): Promise<Pod> => {
+  const container = { name, image: "tools", command: ["sh", "-c", script], targetContainerName };
   const patch = { spec: { ephemeralContainers: [container] } };
   const options = { type: "strategic-merge", subresource: "ephemeralcontainers" } as const;
   return cluster.client.patch(PODS, { namespace: "default", name: pod }, patch, options);
@@ -37,7 +42,7 @@ describe("ephemeral containers", () => {
       expect(conditionOf(pod, "Ready")).toBe("True"),
     );
     await look("web", "first", "echo seen; exit 3");
-    await look("web", "second", "sleep 1000");
+    await look("web", "second", "sleep 1000", "main");
     const pod = await cluster.until("web", (now) => {
       expect(findEphemeralStatus(now, "first")?.state?.terminated?.exitCode).toBe(3);
       expect(findEphemeralStatus(now, "second")?.state?.running).toBeDefined();
@@ -70,6 +75,12 @@ describe("ephemeral containers", () => {
     await look("stuck", "debugger", "sleep 1000");
     await cluster.until("stuck", (pod) =>
       expect(findEphemeralStatus(pod, "debugger")?.state?.running).toBeDefined(),
+    );
+    await look("stuck", "early", "true", "main");
+    await cluster.until("stuck", (pod) =>
+      expect(findEphemeralStatus(pod, "early")?.state?.waiting?.message).toBe(
+        'the target container "main" is not running',
+      ),
     );
   });
 

@@ -56,6 +56,19 @@ const waitForEventMessage = (name: string, reason: string): Promise<string> =>
   });
 
 describe.skipIf(process.platform !== "linux")("pods that share the machine's network", () => {
+  it("get events about a host port that is not forwarded, and about a stop signal", async () => {
+    const ports = [{ containerPort: 8080, hostPort: 8081 }];
+    const container = sleepingContainer(8080, { ports, lifecycle: { stopSignal: "SIGQUIT" } });
+    await cluster.run("mapped", [container], { os: { name: "linux" } });
+    expect(await waitForEventMessage("mapped", "HostPortNotApplied")).toContain(
+      "8081 to port 8080",
+    );
+    expect(await waitForEventMessage("mapped", "StopSignalNotApplied")).toContain(
+      "not with SIGQUIT",
+    );
+    await cluster.remove("mapped", 0);
+  });
+
   it("a server that listens on all addresses does not make another pod ready, and both pods get a hint", async () => {
     const port = await freePort();
     await cluster.run("greedy", [httpServerContainer(port, '"0.0.0.0"', readiness(port))]);

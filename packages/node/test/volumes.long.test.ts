@@ -44,6 +44,17 @@ async function runForOutput(
 const waitingOf = (pod: Pod) => statusOf(pod, "main").state?.waiting;
 
 describe("volumes of a pod on the process runtime", () => {
+  it("pass a variable from an init container's file to the main container", async () => {
+    const volumeMounts = [{ name: "data", mountPath: "/data" }];
+    const init = shellContainer("init", `echo "COLOR='deep blue'" > data/env`, { volumeMounts });
+    const fileKeyRef = { volumeName: "data", path: "env", key: "COLOR" };
+    const main = shellContainer("main", "echo $SHADE", {
+      env: [{ name: "SHADE", valueFrom: { fileKeyRef } }],
+    });
+    const spec = { initContainers: [init], volumes: [{ name: "data", emptyDir: {} }] };
+    expect(await runForOutput("from-file", main, spec)).toBe("deep blue");
+  });
+
   it("appear under the working folder, and always under $SAGONG_ROOT", async () => {
     const volumes = [
       { name: "conf", configMap: { name: "settings" } },

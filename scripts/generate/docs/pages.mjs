@@ -12,6 +12,7 @@ import { withSections } from "./markdown.mjs";
 import { mutantsPage } from "./mutants-page.mjs";
 import { namesPage } from "./names-page.mjs";
 import { recordPage } from "./record-page.mjs";
+import { unappliedFieldsTable } from "./unapplied-fields.mjs";
 
 const PAGES_WITH_FIGURES = [
   "README.md",
@@ -32,6 +33,8 @@ export async function docPages() {
     .set("docs/contribute/mutants.md", mutantsPage());
   const figures = figureSections(record);
   for (const path of PAGES_WITH_FIGURES) pages.set(path, withSections(read(path), figures));
+  const fieldsPage = "docs/reference/unapplied-fields.md";
+  pages.set(fieldsPage, withSections(read(fieldsPage), { fields: unappliedFieldsTable() }));
 
   const { printWidth } = JSON.parse(read(".oxfmtrc.json"));
   for (const [path, text] of pages) {

@@ -97,7 +97,38 @@ export function storedObjects(namespace) {
     },
     {
       path: `/apis/batch/v1/namespaces/${namespace}/jobs`,
-      object: { metadata: metadata("web"), spec: { backoffLimit: 3, template: once } },
+      object: { metadata: { name: "web" }, spec: { backoffLimit: 3, template: once } },
+    },
+    {
+      path: `${core}/events`,
+      object: { metadata: { name: "web" }, involvedObject: { namespace }, reason: "Started" },
+    },
+    {
+      path: `/apis/events.k8s.io/v1/namespaces/${namespace}/events`,
+      object: {
+        metadata: { name: "new" },
+        eventTime: "2026-01-01T00:00:00.000000Z",
+        regarding: { namespace },
+        reportingController: "example.com/web",
+        reportingInstance: "web-1",
+        action: "Start",
+        reason: "Started",
+        type: "Normal",
+      },
+    },
+    {
+      path: `${core}/pods`,
+      object: {
+        metadata: metadata("web"),
+        spec: { serviceAccountName: "web", containers: [{ name: "main", image: "web:1" }] },
+      },
+    },
+    {
+      path: `${networking}/ingresses`,
+      object: {
+        metadata: metadata("web"),
+        spec: { defaultBackend: { service: { name: "web", port: { number: 80 } } } },
+      },
     },
     {
       path: `/apis/autoscaling/v1/namespaces/${namespace}/horizontalpodautoscalers`,

@@ -47,6 +47,7 @@ export {
   isExternallyReachable,
   type ServiceSpec,
   allocatesNodePorts,
+  sourceRangesOf,
 } from "./core/service-types.js";
 export { ENDPOINT_SLICE, MANAGED_BY_LABEL, SERVICE_LABEL } from "./discovery/endpoint-slice.js";
 export { FLOW_SCHEMA } from "./flowcontrol/flow-schema.js";
@@ -139,3 +140,6 @@ export { scaleSubresourceWithSelector, statusSubresource } from "./subresources.
 export { partialMetadata, rowOf, tableOf, type TableOptions } from "./table.js";
 export { validateCreate, validateStatus, validateUpdate } from "./validate-kind.js";
 export { COLLECTION_VERBS } from "./verbs.js";
+
+export { IGNORED_GATEWAY_RESOURCES } from "./support/field-support.js";
+export { unappliedWarnings } from "./support/unapplied-warnings.js";

@@ -86,8 +86,15 @@ export interface KindDefinition<
   defaults(object: S): S;
   readonly strategy: WriteStrategy<S>;
   readonly rules: KindValidationRules<S>;
-  /** Warnings for the client about a valid object. */
+  /** Warnings for the client about a valid object. A new object has not passed `prepareCreate`. */
   warnings(object: T, before: T | undefined): readonly string[];
+  /** Warnings about a write through the subresource `status`. Default: none. */
+  statusWarnings?(object: T): readonly string[];
+  /**
+   * Fields that Go's JSON has even when they are not set, with their values. Only responses get
+   * them, so no rule or component sees a null.
+   */
+  readonly unsetJsonFields?: Readonly<Record<string, unknown>>;
   readonly columns: readonly Column<T>[];
   /** Selectable fields in addition to metadata.name and metadata.namespace, which need no entry. */
   readonly selectableFields: readonly SelectableField<S>[];

@@ -68,20 +68,20 @@ interface WithPodTemplate extends KubeObject {
   readonly spec?: { readonly template?: PodTemplateSpec | undefined } | undefined;
 }
 
-/** Warnings about a controller's pod template. Repeated only if the template changes. */
+/** Warnings about a controller's pod template. Repeated only if the spec changes. */
 export function templateWarnings(
   now: WithPodTemplate,
   before: WithPodTemplate | undefined,
   at = "spec.template.",
 ): string[] {
   const template = now.spec?.template;
-  if (!template || equalTrees(template, before?.spec?.template)) return [];
+  if (!template || equalTrees(now.spec, before?.spec)) return [];
   return podWarnings(template, at);
 }
 
 /**
- * Warnings for controllers that create pods. The name is checked on creation, and the template is
- * checked whenever it is new.
+ * Warnings for controllers that create pods. The name is checked on creation, and the template
+ * whenever the spec changes.
  */
 export function workloadWarnings(
   now: WithPodTemplate,

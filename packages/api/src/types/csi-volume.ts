@@ -6,6 +6,7 @@ import type { CSIVolumeSource, PersistentVolume, Pod, SecretReference } from "..
 import type { CSIDriver } from "../gen/storage-v1.js";
 import { AccessModeKind, type Entry, type VolumeCapability } from "../gen/grpc/csi.js";
 import type { Stored } from "../resource.js";
+import { mountOptionsOf } from "./mount-options.js";
 
 export interface CsiVolume {
   /** The name of the persistent volume, or of the volume in the pod. */
@@ -28,11 +29,9 @@ export interface CsiVolume {
 }
 
 /** The CSI volume. Undefined if the persistent volume has another source. */
-export function csiVolumeOf({
-  metadata,
-  spec = {},
-}: Stored<PersistentVolume>): CsiVolume | undefined {
-  const { csi, accessModes = [], mountOptions = [], volumeMode } = spec;
+export function csiVolumeOf(volume: Stored<PersistentVolume>): CsiVolume | undefined {
+  const { metadata, spec = {} } = volume;
+  const { csi, accessModes = [], volumeMode } = spec;
   if (!csi) return undefined;
   return {
     name: metadata.name,
@@ -40,7 +39,7 @@ export function csiVolumeOf({
     handle: csi.volumeHandle,
     attributes: csi.volumeAttributes ?? {},
     fsType: csi.fsType ?? "",
-    mountOptions,
+    mountOptions: mountOptionsOf(volume),
     accessMode: accessModes[0] ?? "ReadWriteOnce",
     isReadOnly: csi.readOnly ?? false,
     isBlock: volumeMode === "Block",

@@ -1,4 +1,6 @@
 /** Deprecated node labels (k8s.io/kubernetes pkg/api/node). */
+import type { NodeSelectorTerm } from "../gen/core-v1.js";
+
 const DEPRECATED: ReadonlyMap<string, string> = new Map([
   ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],
   ["beta.kubernetes.io/os", 'deprecated since v1.14; use "kubernetes.io/os" instead'],
@@ -25,4 +27,14 @@ const DEPRECATED: ReadonlyMap<string, string> = new Map([
 /** The reason why the label is deprecated, and its replacement. Undefined for other labels. */
 export function nodeLabelDeprecation(key: string): string | undefined {
   return DEPRECATED.get(key);
+}
+
+export function nodeTermWarnings(
+  { matchExpressions = [] }: Pick<NodeSelectorTerm, "matchExpressions">,
+  at: string,
+): string[] {
+  return matchExpressions.flatMap(({ key }, i) => {
+    const why = nodeLabelDeprecation(key);
+    return why === undefined ? [] : `${at}.matchExpressions[${i}].key: ${key} is ${why}`;
+  });
 }

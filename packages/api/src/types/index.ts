@@ -28,6 +28,7 @@ export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
 export { localVolume } from "./local-volume.js";
 export { POD_CERTIFICATE_SECONDS, trustBundlePrefix } from "./signers.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
+export { mountOptionsOf } from "./mount-options.js";
 export { taintsFromRules } from "./device-taints.js";
 export { normalizeZeroValues } from "./normalize-zero-values.js";
 export {
@@ -66,6 +67,7 @@ export {
   NODES_WITHOUT_ROOM,
   PROVISIONED_BY,
   SELECTED_NODE,
+  selectsVolumes,
   STORAGE_PROVISIONER,
   VOLUME_PROTECTION,
   waitsForConsumer,

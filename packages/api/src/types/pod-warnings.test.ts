@@ -100,9 +100,3 @@ it.each<readonly [string, PodSpec, readonly string[]]>([
 ])("podWarnings() warns about %s", (_, spec, warnings) => {
   expect(podWarnings({ spec })).toEqual(warnings);
 });
-
-it("podWarnings() says that workloadRef has no effect", () => {
-  expect(podWarnings({ spec: { ...only, workloadRef: { name: "a", podGroup: "b" } } })).toEqual([
-    "spec.workloadRef: has no effect, and was removed in Kubernetes 1.36",
-  ]);
-});

@@ -4,9 +4,13 @@
  */
 import type { Container, PodAffinityTerm, PodSpec, Volume } from "../gen/core-v1.js";
 import type { ObjectMeta } from "../gen/meta-v1.js";
-import { parseQuantity } from "../meta/quantity.js";
-import { nodeLabelDeprecation } from "./deprecated-node-labels.js";
+import { labelValueErrors } from "../meta/names.js";
+import { ipWarnings } from "./address-warnings.js";
+import { APP_ARMOR_PREFIX, profileToCopy } from "./app-armor-annotations.js";
+import { nodeLabelDeprecation, nodeTermWarnings } from "./deprecated-node-labels.js";
+import { overlappingPathWarnings } from "./overlapping-paths.js";
 import { portWarnings } from "./port-warnings.js";
+import { claimWarnings, fractionWarnings, volumeWarnings } from "./volume-warnings.js";
 
 interface PodOrTemplate {
   readonly metadata?: ObjectMeta | undefined;
@@ -22,24 +26,36 @@ export function podWarnings({ metadata, spec }: PodOrTemplate, prefix = ""): str
   const at = `${prefix}spec`;
   return [
     ...nodeLabelWarnings(spec, at),
-    ...annotationWarnings(metadata?.annotations ?? {}, prefix),
-    ...(spec.volumes ?? []).flatMap((volume, i) => volumeWarnings(volume, `${at}.volumes[${i}]`)),
+    ...(metadata?.annotations ? annotationWarnings(metadata.annotations, spec, prefix) : []),
+    ...(spec.volumes ?? []).flatMap((volume, i) =>
+      podVolumeWarnings(volume, `${at}.volumes[${i}]`),
+    ),
     ...findDuplicates(spec.hostAliases ?? [], ({ ip }) => ip).map(
       ([i, ip]) => `${at}.hostAliases[${i}].ip: duplicate ip ${JSON.stringify(ip)}`,
     ),
     ...pullSecretWarnings(spec.imagePullSecrets ?? [], `${at}.imagePullSecrets`),
+    ...fractionWarnings(spec.overhead, BYTES, `${at}.overhead`),
     ...(["initContainers", "containers"] as const).flatMap((list) =>
       (spec[list] ?? []).flatMap((one, i) => containerWarnings(one, `${at}.${list}[${i}]`)),
     ),
     ...portWarnings(spec, at),
-    ...selectorWarnings(spec, at),
-    ...(spec.workloadRef
-      ? [`${at}.workloadRef: has no effect, and was removed in Kubernetes 1.36`]
+    ...((spec.terminationGracePeriodSeconds ?? 0) < 0
+      ? [
+          `${at}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`,
+        ]
       : []),
+    ...selectorWarnings(spec, at),
+    ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, i) =>
+      ipWarnings(ip, `${at}.dnsConfig.nameservers[${i}]`),
+    ),
+    ...(spec.hostAliases ?? []).flatMap(({ ip }, i) =>
+      ipWarnings(ip, `${at}.hostAliases[${i}].ip`),
+    ),
   ];
 }
 
-function nodeLabelWarnings({ nodeSelector = {}, affinity }: PodSpec, at: string): string[] {
+function nodeLabelWarnings(spec: PodSpec, at: string): string[] {
+  const { nodeSelector = {}, affinity, topologySpreadConstraints = [] } = spec;
   const { nodeAffinity = {} } = affinity ?? {};
   const required = "requiredDuringSchedulingIgnoredDuringExecution";
   const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
@@ -56,13 +72,23 @@ function nodeLabelWarnings({ nodeSelector = {}, affinity }: PodSpec, at: string)
       const why = nodeLabelDeprecation(key);
       return why === undefined ? [] : `${at}.nodeSelector[${key}]: ${why}`;
     }),
-    ...terms.flatMap(([path, { matchExpressions = [] }]) =>
-      matchExpressions.flatMap(({ key }, i) => {
-        const why = nodeLabelDeprecation(key);
-        const place = `${at}.affinity.nodeAffinity.${path}.matchExpressions[${i}].key`;
-        return why === undefined ? [] : `${place}: ${key} is ${why}`;
-      }),
-    ),
+    ...terms.flatMap(([path, term]) => {
+      const place = `${at}.affinity.nodeAffinity.${path}`;
+      // Validation checks the values of required terms only.
+      const values = (term.matchExpressions ?? []).flatMap((expression, i) =>
+        (expression.values ?? []).flatMap((value, j) =>
+          labelValueErrors(value).map(
+            (why) => `${place}.matchExpressions[${i}].values[${j}]: ${value} is invalid, ${why}`,
+          ),
+        ),
+      );
+      return [...nodeTermWarnings(term, place), ...values];
+    }),
+    ...topologySpreadConstraints.flatMap(({ topologyKey: key }, i) => {
+      const why = nodeLabelDeprecation(key);
+      const place = `${at}.topologySpreadConstraints[${i}].topologyKey`;
+      return why === undefined ? [] : `${place}: ${key} is ${why}`;
+    }),
   ];
 }
 
@@ -81,35 +107,37 @@ const DEPRECATED_ANNOTATIONS: readonly (readonly [name: string, why: string])[] 
   ],
 ];
 
+const SECCOMP = 'non-functional in v1.27+; use the "seccompProfile" field instead';
+const APP_ARMOR = 'deprecated since v1.30; use the "appArmorProfile" field instead';
+
 function annotationWarnings(
   annotations: Readonly<Record<string, string>>,
+  spec: PodSpec,
   prefix: string,
 ): string[] {
-  return DEPRECATED_ANNOTATIONS.filter(([name]) => Object.hasOwn(annotations, name)).map(
-    ([name, why]) => `${prefix}metadata.annotations[${name}]: ${why}`,
-  );
+  const { securityContext, initContainers = [], containers } = spec;
+  const deprecated = [...DEPRECATED_ANNOTATIONS];
+  if (!securityContext?.seccompProfile)
+    deprecated.push(["seccomp.security.alpha.kubernetes.io/pod", SECCOMP]);
+  for (const container of [...initContainers, ...containers]) {
+    const { name } = container;
+    if (!container.securityContext?.seccompProfile)
+      deprecated.push([`container.seccomp.security.alpha.kubernetes.io/${name}`, SECCOMP]);
+    if (profileToCopy(annotations, spec, container))
+      deprecated.push([`${APP_ARMOR_PREFIX}${name}`, APP_ARMOR]);
+  }
+  return deprecated
+    .filter(([name]) => Object.hasOwn(annotations, name))
+    .map(([name, why]) => `${prefix}metadata.annotations[${name}]: ${why}`);
 }
 
-const DEPRECATED_VOLUMES: readonly (readonly [source: keyof Volume, why: string])[] = [
-  ["photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"],
-  ["gitRepo", "deprecated in v1.11, and disabled by default in v1.33+"],
-  ["scaleIO", "deprecated in v1.16, non-functional in v1.22+"],
-  ["flocker", "deprecated in v1.22, non-functional in v1.25+"],
-  ["storageos", "deprecated in v1.22, non-functional in v1.25+"],
-  ["quobyte", "deprecated in v1.22, non-functional in v1.25+"],
-  ["glusterfs", "deprecated in v1.25, non-functional in v1.26+"],
-  ["cephfs", "deprecated in v1.28, non-functional in v1.31+"],
-  ["rbd", "deprecated in v1.28, non-functional in v1.31+"],
-];
-
-/**
- * Returns the warnings for a pod's volume or a persistent volume's spec. Both use the same field
- * names.
- */
-export function volumeWarnings(volume: Partial<Volume>, at: string): string[] {
-  return DEPRECATED_VOLUMES.filter(([source]) => volume[source] !== undefined).map(
-    ([source, why]) => `${at}.${source}: ${why}`,
-  );
+function podVolumeWarnings(volume: Volume, at: string): string[] {
+  const claim = volume.ephemeral?.volumeClaimTemplate?.spec;
+  return [
+    ...volumeWarnings(volume, at),
+    ...(claim ? claimWarnings(claim, `${at}.ephemeral.volumeClaimTemplate.spec`) : []),
+    ...overlappingPathWarnings(volume),
+  ];
 }
 
 function pullSecretWarnings(
@@ -124,16 +152,10 @@ function pullSecretWarnings(
 }
 
 const BYTES = ["memory", "ephemeral-storage"];
-const NANO_PER_UNIT = 1_000_000_000n;
 
 function containerWarnings({ resources, env = [] }: Container, at: string): string[] {
   const fractions = (["limits", "requests"] as const).flatMap((list) =>
-    BYTES.flatMap((name) => {
-      const text = resources?.[list]?.[name];
-      if (text === undefined || (parseQuantity(text) ?? 0n) % NANO_PER_UNIT === 0n) return [];
-      const value = JSON.stringify(text);
-      return `${at}.resources.${list}[${name}]: fractional byte value ${value} is invalid, must be an integer`;
-    }),
+    fractionWarnings(resources?.[list], BYTES, `${at}.resources.${list}`),
   );
   const hidden = findDuplicates(env, ({ name }) => name).filter(([i, name]) => {
     const { value = "", valueFrom } = env[i] ?? {};

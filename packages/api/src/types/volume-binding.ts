@@ -71,6 +71,12 @@ export function hasProvisioner(
   return storageClass !== undefined && storageClass.provisioner !== "kubernetes.io/no-provisioner";
 }
 
+/** Whether the claim selects among existing volumes by their labels. No new volume can satisfy it. */
+export function selectsVolumes({ spec }: PersistentVolumeClaim): boolean {
+  const { matchLabels = {}, matchExpressions = [] } = spec?.selector ?? {};
+  return Object.keys(matchLabels).length + matchExpressions.length > 0;
+}
+
 /** Whether the volume is bound to this claim. */
 export function isBoundTo(volume: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean {
   const { uid } = volume.spec?.claimRef ?? {};

@@ -26,6 +26,7 @@ import {
   throwIfInvalid,
   type WriteDependencies,
 } from "./write-dependencies.js";
+import { dropDuplicateOwners, warnAboutObject } from "./write-warnings.js";
 
 const MAX_NAME_ATTEMPTS = 8;
 
@@ -74,7 +75,7 @@ async function runMutatingAdmission(
 ): Promise<CreateRequest> {
   const request = { operation: "create", ...creation, before: undefined } as const;
   const object = await dependencies.admission.admit(request, dependencies);
-  return { ...creation, object };
+  return { ...creation, object: dropDuplicateOwners(object, creation.context, "admission") };
 }
 
 /** Sets the object's name. With `generateName`, each call returns another name. */
@@ -101,6 +102,7 @@ async function tryCreate(
     prepared,
     await runSlowValidation(validated, validateCreate(validated), dependencies),
   );
+  warnAboutObject({ kind, context, object }, schema);
   await pause();
   const admitted = {
     operation: "create",

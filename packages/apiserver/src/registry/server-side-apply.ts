@@ -14,7 +14,7 @@ import {
 
 export async function serverSideApply(
   subject: WriteSubject,
-  { config, sent, warnings, force }: DecodedApplyConfiguration & { readonly force: boolean },
+  { config, sent, force }: DecodedApplyConfiguration & { readonly force: boolean },
   target: WriteTarget,
 ): Promise<WriteResult> {
   const { registry, clock } = target;
@@ -47,15 +47,14 @@ export async function serverSideApply(
       nowText,
     });
 
-  const update = async (): Promise<WriteResult> => {
+  const update = (): Promise<WriteResult> => {
     const next = async (live: KubeObject): Promise<KubeObject> => {
       const object = await applied(live);
       const { managedFields } = object.metadata;
       const written = isWhole ? object : access.write(live, access.read(object), { nowText });
       return { ...written, metadata: { ...written.metadata, managedFields, resourceVersion } };
     };
-    const changed = await updateThroughAccessor(subject, next, target);
-    return { ...changed, warnings: [...warnings, ...changed.warnings] };
+    return updateThroughAccessor(subject, next, target);
   };
   if (!isWhole) return update();
   const create = async (): Promise<WriteResult> => {
@@ -66,7 +65,7 @@ export async function serverSideApply(
     await authorizeCreate(subject, target);
     const { metadata, ...object } = await applied(NOTHING);
     const named = { ...object, metadata: { ...metadata, ...key } };
-    return createTopLevelObject(subject, { object: named, warnings }, target);
+    return createTopLevelObject(subject, named, target);
   };
   return updateOrCreate(subject, update, create, target);
 }

@@ -35,6 +35,7 @@ import {
   throwIfInvalid,
   type WriteDependencies,
 } from "./write-dependencies.js";
+import { dropDuplicateOwners, warnAboutObject } from "./write-warnings.js";
 
 export interface ObjectUpdate {
   readonly kind: KindDefinition;
@@ -80,7 +81,8 @@ export function updateObject(
       const gone = await storage.delete(path, stored.version);
       if (gone === undefined) return undefined;
       dependencies.recordAuthor(kind, gone, context);
-      await allocator.release(next, dependencies);
+      // Values that only `next` names were never reserved, and may belong to another service.
+      await allocator.release(before, dependencies);
       return fromStored(kind, withResourceVersion({ object: next, version: gone }).object);
     }
     await pause();
@@ -179,7 +181,7 @@ async function prepareUpdate(
   const owned = withManagedFields(after, managedFields);
   await pause();
   checkWrittenSize("managedFields", owned, before);
-  const complete = await admitted(owned);
+  const complete = dropDuplicateOwners(await admitted(owned), context, "admission");
   await kind.rules.load?.(complete, nextTurn);
   await pause();
   if (rules === "status" || (typeof rules === "object" && "status" in rules)) {
@@ -190,6 +192,7 @@ async function prepareUpdate(
         ? await runSlowValidation(status, validateStatus(status), dependencies)
         : validateStatus({ ...status, rules });
     throwIfInvalid(kind, object, causes);
+    warnAboutObject({ kind, context, object, before }, schema);
     return object;
   }
   const timed = kind.strategy.addTimes?.(complete, nowText(dependencies), before) ?? complete;
@@ -200,6 +203,7 @@ async function prepareUpdate(
       ? await runSlowValidation(update, validateUpdate(update), dependencies)
       : validateUpdate({ ...update, rules });
   throwIfInvalid(kind, object, causes);
+  warnAboutObject({ kind, context, object, before }, schema);
   await pause();
   return bumpGeneration(kind, object, before);
 }

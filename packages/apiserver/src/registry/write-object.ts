@@ -12,13 +12,7 @@ import {
   type ServedDefinition,
 } from "@sagong/api";
 import { checkObjectSize } from "@sagong/api/codec";
-import {
-  type ExpectedKind,
-  isReview,
-  type ObjectSource,
-  type DecodedObject,
-  readObject,
-} from "@sagong/api/kinds";
+import { type ExpectedKind, isReview, type ObjectSource, readObject } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock } from "@sagong/base";
 import type { DeleteOptions, WriteContext } from "../admission/write-context.js";
@@ -35,6 +29,7 @@ import {
   patchObjectOrSubresource,
   handlePut,
 } from "./write-verbs.js";
+import { dropDuplicateOwners, warn } from "./write-warnings.js";
 
 type Parse = (expected: ExpectedKind) => ObjectSource | Promise<ObjectSource>;
 
@@ -59,7 +54,6 @@ export interface WriteResult {
   readonly object: KubeObject;
   /** Whether the object did not exist before. */
   readonly isNew: boolean;
-  readonly warnings: readonly string[];
 }
 
 export interface WriteTarget {
@@ -81,15 +75,17 @@ export async function writeObject(
   const { fieldValidation } = context;
   const options = { schema: target.schema, fieldValidation, expected: part.kind };
   const { pause } = target.registry;
-  const read = async (parse: Parse): Promise<DecodedObject> => {
+  const read = async (parse: Parse): Promise<KubeObject> => {
     const source = await parse(part.kind);
     await checkBodyLimits(source.tree, "the object", pause);
-    return readObject(source, options);
+    const { object, warnings } = readObject(source, options);
+    warn(context, warnings);
+    return dropDuplicateOwners(object, context, "request");
   };
   await pause();
   if (isReview(kind)) {
     if (content.verb !== "create") throw methodNotAllowed();
-    const { object, warnings } = await read(content.parse);
+    const object = await read(content.parse);
     if ("actsOn" in kind) {
       const { resource, subresource } = kind.actsOn;
       const acted = target.registry.catalogue.find(resource);
@@ -105,7 +101,7 @@ export async function writeObject(
       authorizer: target.registry.authorizer,
       userOfToken: (token, audiences) => reviewToken(tokens, token, audiences),
     });
-    return { object: answered, isNew: true, warnings };
+    return { object: answered, isNew: true };
   }
   const subject = { kind, key: { ...key, name: key.name ?? "" }, context, part };
   switch (content.verb) {
@@ -126,6 +122,7 @@ export async function writeObject(
     case "apply": {
       await checkBodyLimits(content.source.tree, "the object", pause);
       const given = readAppliedConfiguration(content.source, subject.key, options);
+      warn(context, given.warnings);
       await pause();
       return serverSideApply(subject, { ...given, force: content.force }, target);
     }
@@ -133,8 +130,8 @@ export async function writeObject(
       const { registry } = target;
       const object = await registry.delete(kind, subject.key, content.options, context);
       const { warning } = kind.strategy.orphans ?? {};
-      const isSilent = warning === undefined || content.options.propagationPolicy !== undefined;
-      return { object, isNew: false, warnings: isSilent ? [] : [warning] };
+      if (warning && content.options.propagationPolicy === undefined) warn(context, [warning]);
+      return { object, isNew: false };
     }
   }
 }

@@ -1,27 +1,21 @@
 /**
- * Implements the verbs for whole objects and subresources, including warnings to clients.
+ * Implements the verbs for whole objects and subresources.
  * `write-object.ts` has already determined the subresource.
  */
 import {
   ApiError,
   badRequest,
+  type Given,
   invalid,
   isApiError,
   type KubeObject,
   methodNotAllowed,
   type ObjectKey,
-  qualifiedResource,
 } from "@sagong/api";
 import { requireAccess } from "@sagong/api/access";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
-import type { Node } from "@sagong/api/gen/core-v1";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import {
-  type KindDefinition,
-  NODE,
-  type SubresourceAccessor,
-  type DecodedObject,
-} from "@sagong/api/kinds";
+import type { DecodedObject, KindDefinition, SubresourceAccessor } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
 import { objectKey } from "../storage/key-path.js";
@@ -29,6 +23,7 @@ import { evictPod } from "./evict-pod.js";
 import { getExpectedVersion } from "./expected-version.js";
 import type { SubresourceAccess } from "./subresource-access.js";
 import type { WriteTarget, WriteResult } from "./write-object.js";
+import { warn, warnAboutKind } from "./write-warnings.js";
 
 export interface WriteSubject {
   readonly kind: KindDefinition;
@@ -39,41 +34,19 @@ export interface WriteSubject {
 
 export async function createTopLevelObject(
   subject: WriteSubject,
-  { object, warnings }: DecodedObject,
+  object: KubeObject,
   { registry }: WriteTarget,
 ): Promise<WriteResult> {
   const { kind, context } = subject;
   const created = await registry.create(kind, withRequestNamespace(subject, object), context);
-  const ownWarnings = [
-    ...kind.warnings(created, undefined),
-    ...(await noEffectWarnings(kind, registry)),
-  ];
-  return { object: created, isNew: true, warnings: [...warnings, ...ownWarnings] };
-}
-
-/**
- * Warns about kinds that are stored but have no effect, so that users do not look for a mistake of
- * their own.
- */
-async function noEffectWarnings(
-  { unattended: how, ...kind }: KindDefinition,
-  registry: WriteTarget["registry"],
-): Promise<string[]> {
-  if (!how) return [];
-  const warning = (words: string): string[] => [
-    `${qualifiedResource(kind)} are stored, but ${words}`,
-  ];
-  if (how === true) return warning("no controller of Sagong acts on them yet");
-  if (typeof how === "string") return warning(how);
-  const { items } = await registry.list(NODE as KindDefinition, { resourceVersion: "0" }); // Its type does not matter.
-  const nodes = items as readonly Node[]; // The list contains this kind.
-  return nodes.length > 0 && nodes.every(how.isAttendedBy) ? [] : warning(how.words);
+  await warnAboutKind(subject, registry);
+  return { object: created, isNew: true };
 }
 
 /** POST to a subresource. Its body describes the operation. */
 export async function createSubresource(
   subject: WriteSubject,
-  { object: given, warnings }: DecodedObject,
+  given: KubeObject,
   target: WriteTarget,
 ): Promise<WriteResult> {
   const { key, part } = subject;
@@ -82,30 +55,36 @@ export async function createSubresource(
     throw badRequest(`name in URL does not match name in ${part.kind.kind} object`);
   const object = await target.registry.admitSubresourceBody("create", subject, given);
   if (part.access.type === "token") {
-    const issued = await issueToken(key, object, target);
-    return { object: issued, isNew: true, warnings };
+    const issued = await issueToken(subject, object, target);
+    return { object: issued, isNew: true };
   }
   if (part.access.type === "eviction") await evictPod(subject, object, target);
   else {
     if (part.access.type === "part") part.access.check?.(object);
     await change(subject, () => object, target);
   }
-  return { object: SUCCESS, isNew: true, warnings };
+  return { object: SUCCESS, isNew: true };
 }
 
 async function issueToken(
-  key: ObjectKey,
+  { key, context }: WriteSubject,
   request: KubeObject,
   { tokens }: WriteTarget,
 ): Promise<KubeObject> {
-  if (tokens) return tokens.issue(key, request as TokenRequest); // The schema has validated it as this kind.
-  throw new ApiError("NotImplemented", "this server has no key to sign tokens with");
+  if (!tokens) throw new ApiError("NotImplemented", "this server has no key to sign tokens with");
+  const wanted = request as Given<TokenRequest>; // The schema has validated it as this kind.
+  const issued = await tokens.issue(key, wanted);
+  const asked = wanted.spec?.expirationSeconds ?? 0;
+  const granted = issued.spec.expirationSeconds ?? asked;
+  if (granted < asked)
+    warn(context, [`requested expiration of ${asked} seconds shortened to ${granted} seconds`]);
+  return issued;
 }
 
 /** Handles PUT. For some kinds, PUT also creates a missing object. */
 export async function handlePut(
   subject: WriteSubject,
-  { object, warnings }: DecodedObject,
+  object: KubeObject,
   target: WriteTarget,
 ): Promise<WriteResult> {
   const { kind, key, part, context } = subject;
@@ -113,13 +92,12 @@ export async function handlePut(
   if (isWhole) checkName(object, key.name);
   else checkNameAndNamespace(subject, object);
   const given = isWhole ? withRequestNamespace(subject, object) : object;
-  const update = async (): Promise<WriteResult> => {
+  const update = (): Promise<WriteResult> => {
     const replacement = (): KubeObject => {
       requireResourceVersion(kind, given);
       return given;
     };
-    const changed = await change(subject, replacement, target);
-    return { ...changed, warnings: [...warnings, ...changed.warnings] };
+    return change(subject, replacement, target);
   };
   // A request with a UID refers to an existing object.
   const mayCreate =
@@ -128,7 +106,7 @@ export async function handlePut(
   const metadata = { ...given.metadata, resourceVersion: undefined };
   const create = async (): Promise<WriteResult> => {
     await authorizeCreate(subject, target);
-    return createTopLevelObject(subject, { object: { ...given, metadata }, warnings }, target);
+    return createTopLevelObject(subject, { ...given, metadata }, target);
   };
   return updateOrCreate(subject, update, create, target);
 }
@@ -177,20 +155,18 @@ export async function updateOrCreate(
   );
 }
 
-export async function patchObjectOrSubresource(
+export function patchObjectOrSubresource(
   subject: WriteSubject,
   apply: (part: KubeObject) => Promise<DecodedObject>,
   target: WriteTarget,
 ): Promise<WriteResult> {
-  let warnings: readonly string[] = [];
   const replacement = async (before: KubeObject): Promise<KubeObject> => {
     const patched = await apply(before);
+    warn(subject.context, patched.warnings);
     checkNameAndNamespace(subject, patched.object);
-    ({ warnings } = patched);
     return patched.object;
   };
-  const changed = await change(subject, replacement, target);
-  return { ...changed, warnings: [...warnings, ...changed.warnings] };
+  return change(subject, replacement, target);
 }
 
 /** Changes a part of the object. `replacement` returns the new part. */
@@ -218,19 +194,14 @@ export async function updateThroughAccessor(
   { registry }: WriteTarget,
 ): Promise<WriteResult> {
   if (access.type !== "part") throw methodNotAllowed();
-  let last: KubeObject | undefined;
   const object = await registry.change({
     kind,
     key,
     context,
     rules: access.rules,
-    change: (before) => {
-      last = before;
-      return next(before, access);
-    },
+    change: (before) => next(before, access),
   });
-  const warnings = access.rules === "update" ? kind.warnings(object, last) : [];
-  return { object: access.read(object), isNew: false, warnings };
+  return { object: access.read(object), isNew: false };
 }
 
 /**

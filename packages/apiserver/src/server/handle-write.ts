@@ -78,9 +78,7 @@ export async function awaitAndSendWarnings(
   written: Promise<WriteResult>,
 ): Promise<WriteResult> {
   try {
-    const result = await written;
-    for (const warning of result.warnings) notes.warn(warning);
-    return result;
+    return await written;
   } finally {
     sendWarnings(response, notes.warnings);
   }

@@ -35,7 +35,8 @@ interface ResponseObject {
 }
 
 /** The kind of the object in a response. It comes from a resource, a subresource or a review. */
-export interface ResponseKind extends ServedForm, Pick<KindDefinition, "custom"> {
+export interface ResponseKind
+  extends ServedForm, Pick<KindDefinition, "custom" | "unsetJsonFields"> {
   /** Undefined if the kind has no Table. */
   readonly columns?: KindDefinition["columns"];
 }
@@ -174,13 +175,17 @@ export class ObjectEncoder {
   }
 
   #encodeBody(answered: ResponseObject): Uint8Array {
-    const { media } = this.#options;
+    const { media, kind } = this.#options;
     const type = this.#shownType;
     return answered.bytes(this.#bodyName, () => {
-      const packed = media.bodyName === "json" && !this.#isPartial && answered.readPackedJson?.();
+      const isWholeJson = media.bodyName === "json" && !this.#isPartial;
+      const unset = isWholeJson ? kind.unsetJsonFields : undefined;
+      const packed = isWholeJson && !unset && answered.readPackedJson?.();
       if (packed) return packed;
       const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = answered.object;
-      return media.body(type, this.#isPartial ? { metadata } : { metadata, ...rest });
+      const body: Record<string, unknown> = this.#isPartial ? { metadata } : { metadata, ...rest };
+      for (const name in unset) body[name] ??= unset[name];
+      return media.body(type, body);
     });
   }
 

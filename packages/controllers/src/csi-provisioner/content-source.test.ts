@@ -43,6 +43,13 @@ const observationWith = (parts: Partial<ContentObservation>): ContentObservation
 });
 
 describe("planContent()", () => {
+  it("waits if the claim selects an existing volume, but not for an empty selector", () => {
+    const planFor = (selector: object) =>
+      planContent(observationWith({ claim: claim({ selector }) }));
+    expect(planFor({ matchLabels: { a: "1" } }).kind).toBe("wait");
+    expect(planFor({}).kind).toBe("empty");
+  });
+
   it.each<[string, Partial<ContentObservation>, object]>([
     ["starts empty", { claim: claim({}) }, { kind: "empty" }],
     [

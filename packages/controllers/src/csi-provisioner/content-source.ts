@@ -9,7 +9,7 @@ import { ControllerCapability, VolumeContentSource } from "@sagong/api/gen/grpc/
 import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { toWholeUnits } from "@sagong/api/meta";
-import { isBoundTo } from "@sagong/api/types";
+import { isBoundTo, selectsVolumes } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
 
 export interface ContentObservation {
@@ -38,6 +38,8 @@ export type ContentPlan =
 
 export function planContent(observation: ContentObservation): ContentPlan {
   const { dataSource, dataSourceRef } = observation.claim.spec ?? {};
+  if (selectsVolumes(observation.claim))
+    return { kind: "wait", why: "a claim with a selector gets no new volume" };
   if (dataSourceRef?.namespace)
     return { kind: "wait", why: "data sources of other namespaces are not supported" };
   if (!dataSource) return { kind: dataSourceRef ? "other" : "empty" };

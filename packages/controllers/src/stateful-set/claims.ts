@@ -22,13 +22,14 @@ export function claimsOf(
 ): readonly PersistentVolumeClaim[] {
   const { spec, metadata } = set;
   return (spec?.volumeClaimTemplates ?? []).map((template) => {
-    const { name = "", labels, annotations } = template.metadata;
+    const { name = "", labels, annotations, finalizers } = template.metadata;
     return {
       metadata: {
         name: claimNameOf(set, { template: name, ordinal }),
         namespace: metadata.namespace,
         labels: { ...labels, ...spec?.selector.matchLabels },
         ...(annotations ? { annotations } : {}),
+        ...(finalizers ? { finalizers } : {}),
         ownerReferences: ownersForActivePod(set),
       },
       spec: template.spec,

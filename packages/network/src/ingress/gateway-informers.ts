@@ -25,12 +25,7 @@ import {
 } from "@sagong/client/controller";
 import { findCertificateError } from "./http/read-certificate.js";
 import { usesPatterns } from "./routes/convert-http-route.js";
-import {
-  condition,
-  gatewayStatus,
-  mergeConditions,
-  routeStatus,
-} from "./routes/gateway-conditions.js";
+import { gatewayClassStatus, gatewayStatus, routeStatus } from "./routes/gateway-conditions.js";
 import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
 import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.js";
 
@@ -186,14 +181,8 @@ export class GatewayInformers {
 
   async #writeClassStatus(object: Stored<GatewayClass> | undefined): Promise<void> {
     if (object?.spec.controllerName !== CONTROLLER_NAME) return;
-    const context = { nowText: this.#context.nowText(), generation: object.metadata.generation };
-    const conditions = mergeConditions(object.status?.conditions, context, [
-      condition("Accepted", undefined),
-    ]);
-    await writeStatus(this.#context.client, GATEWAY_CLASSES, {
-      object,
-      wanted: { ...object.status, conditions },
-    });
+    const wanted = gatewayClassStatus(object, this.#context.nowText());
+    await writeStatus(this.#context.client, GATEWAY_CLASSES, { object, wanted });
   }
 
   async #writeGatewayStatus(object: Stored<Gateway> | undefined, key: string): Promise<void> {

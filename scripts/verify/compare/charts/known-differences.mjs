@@ -17,6 +17,8 @@ export const KNOWN_DIFFERENCES = {
   "default storage class": /\.body\.spec\.storageClassName: undefined, ours "local"$/,
   "warning about network policies":
     /\.warnings: undefined, ours \["299 - ..networkpolicies[^"]*""\]$/,
+  "warning about a field that is not applied":
+    /\.warnings: undefined, ours \[.*(: not applied by Sagong: | are stored, but Sagong's gateway )/,
   "default of the storage version":
     /^(POST|PATCH) \S+ \.body\.spec\.defaultCompositeDeletePolicy: "Background", ours undefined/,
   "apply with a wrong type": /\.code: 500 failed to create typed patch object .*, ours 422 /s,

@@ -9,10 +9,11 @@ import type {
 import type { Resource } from "../../resource.js";
 import { column, CREATED_AT, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { definitionCondition, isConditionTrue, withConditions } from "./definition-conditions.js";
+import { formatWarnings } from "./format-warnings.js";
 import { prepareSchemaChecks } from "./prepare-schema-checks.js";
 import { checkChangedDefinition, checkDefinition, checkNewDefinition } from "./definition-rules.js";
 
@@ -51,7 +52,7 @@ export const CUSTOM_RESOURCE_DEFINITION: KindDefinition<CustomResourceDefinition
     create: checkNewDefinition,
     update: checkChangedDefinition,
   },
-  warnings: NO_WARNINGS,
+  warnings: formatWarnings,
   columns: [
     NAME,
     column("Scope", ({ spec }) => spec.scope),

@@ -52,7 +52,8 @@ export const DAEMON_SET: KindDefinition<DaemonSet> = {
       checkSelectorUnchanged(now.spec?.selector, before.spec?.selector, errors),
     status: validateDaemonSetStatus,
   },
-  warnings: templateWarnings,
+  warnings: (now, before) =>
+    equalTrees(now.spec?.template, before?.spec?.template) ? [] : templateWarnings(now, before),
   columns: [
     NAME,
     integerColumn("Desired", (set) => set.status?.desiredNumberScheduled ?? 0),

@@ -2,6 +2,7 @@
 import type { StatefulSet } from "../../gen/apps-v1.js";
 import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
 import { STATEFUL_SETS } from "../../resources.js";
+import { claimWarnings } from "../../types/volume-warnings.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import {
@@ -38,7 +39,14 @@ export const STATEFUL_SET: KindDefinition<StatefulSet> = {
     update: validateStatefulSetUpdate,
     status: validateStatefulSetStatus,
   },
-  warnings: (now, before) => [...templateWarnings(now, before), ...historyWarnings(now)],
+  warnings: (now, before) => [
+    ...templateWarnings(now, before),
+    // Kubernetes' paths lack the field `spec` in a new set, and capitalize it later.
+    ...(now.spec?.volumeClaimTemplates ?? []).flatMap(({ spec }, i) =>
+      claimWarnings(spec, `spec.volumeClaimTemplates[${i}]${before ? ".Spec" : ""}`),
+    ),
+    ...historyWarnings(now),
+  ],
   columns: [
     NAME,
     column("Ready", (set) => `${set.status?.readyReplicas ?? 0}/${set.spec?.replicas ?? 0}`),

@@ -4,15 +4,11 @@ import { ageOf } from "../../meta/duration.js";
 import { CRON_JOBS } from "../../resources.js";
 import { AGE, booleanColumn, column, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import {
-  METADATA_ONLY,
-  podNameWarnings,
-  templateWarnings,
-  workloadStrategy,
-} from "../strategies.js";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateCronJob, validateCronJobUpdate, validateNewCronJob } from "./cron-job-rules.js";
+import { cronJobWarnings } from "./job-warnings.js";
 
 export const CRON_JOB: KindDefinition<CronJob> = {
   ...CRON_JOBS,
@@ -30,10 +26,7 @@ export const CRON_JOB: KindDefinition<CronJob> = {
     create: validateNewCronJob,
     update: validateCronJobUpdate,
   },
-  warnings: (now, before) => [
-    ...(before ? [] : podNameWarnings(now)),
-    ...templateWarnings(jobOf(now), before && jobOf(before), "spec.jobTemplate.spec.template."),
-  ],
+  warnings: cronJobWarnings,
   columns: [
     NAME,
     column("Schedule", ({ spec }) => spec?.schedule ?? ""),

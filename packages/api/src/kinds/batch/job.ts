@@ -4,13 +4,14 @@ import { humanDuration } from "../../meta/duration.js";
 import { JOBS } from "../../resources.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition, WriteStrategy } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.js";
 import { validateJob } from "./job-rules.js";
 import { hasCondition, validateJobStatus } from "./job-status-rules.js";
 import { validateJobUpdate } from "./job-update.js";
+import { jobWarnings } from "./job-warnings.js";
 
 const WORKLOAD = workloadStrategy<Job>();
 
@@ -39,7 +40,7 @@ export const JOB: KindDefinition<Job> = {
     update: validateJobUpdate,
     status: validateJobStatus,
   },
-  warnings: workloadWarnings,
+  warnings: jobWarnings,
   columns: [
     NAME,
     column("Status", statusText),
@@ -98,7 +99,13 @@ function withSelector(job: Job): Job {
     ...spec.template,
     metadata: { ...spec.template?.metadata, labels },
   };
-  return { ...job, spec: { ...spec, selector: { ...spec.selector, matchLabels }, template } };
+  // A job without labels of its own shares those of its template, with the generated ones.
+  const isShared = metadata.labels === spec.template?.metadata?.labels;
+  return {
+    ...job,
+    metadata: isShared ? { ...metadata, labels } : metadata,
+    spec: { ...spec, selector: { ...spec.selector, matchLabels }, template },
+  };
 }
 
 function statusText({ metadata, status: report = {} }: Job): string {

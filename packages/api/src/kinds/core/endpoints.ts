@@ -1,9 +1,10 @@
 import { hostAndPort } from "@sagong/base";
 import type { Endpoints } from "../../gen/core-v1.js";
 import { ENDPOINTS as RESOURCE } from "../../resources.js";
+import { ipWarnings } from "../../types/address-warnings.js";
 import { AGE, column, abbreviatedListText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateEndpoints } from "./endpoints-rules.js";
 
@@ -19,7 +20,14 @@ export const ENDPOINTS: KindDefinition<Endpoints> = {
   defaults: (endpoints) => endpoints,
   strategy: { ...clientOwnedStrategy<Endpoints>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, always: validateEndpoints },
-  warnings: NO_WARNINGS,
+  warnings: ({ subsets = [] }) =>
+    subsets.flatMap((subset, i) =>
+      (["addresses", "notReadyAddresses"] as const).flatMap((list) =>
+        (subset[list] ?? []).flatMap(({ ip }, j) =>
+          ipWarnings(ip, `subsets[${i}].${list}[${j}].ip`),
+        ),
+      ),
+    ),
   columns: [
     NAME,
     column("Endpoints", (endpoints) => abbreviatedListText(addressTextsOf(endpoints), "<none>")),

@@ -77,7 +77,9 @@ export function validateEventUpdate(now: Event, before: Event, errors: FieldErro
   validateCoreEvent(now, errors);
   if (!equalTrees(now.series, before.series)) validateSeries(now, errors);
   for (const [field, name] of IMMUTABLE) {
-    if (!equalTrees(now[field], before[field]))
+    // Clients send back the empty values that they have read for missing fields.
+    const unset = field === "source" ? {} : "";
+    if (!equalTrees(now[field] ?? unset, before[field] ?? unset))
       errors.invalid(name, now[field] ?? "", "field is immutable");
   }
 }

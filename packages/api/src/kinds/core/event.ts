@@ -84,6 +84,14 @@ export const EVENT: KindDefinition<Event> = {
   strategy: { ...clientOwnedStrategy<Event>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, nameForm: "path-segment", always: validateCoreEvent },
   warnings: NO_WARNINGS,
+  unsetJsonFields: {
+    source: {},
+    firstTimestamp: null,
+    lastTimestamp: null,
+    eventTime: null,
+    reportingComponent: "",
+    reportingInstance: "",
+  },
   columns: EVENT_COLUMNS,
   selectableFields: [
     ...referenceFields("involvedObject"),

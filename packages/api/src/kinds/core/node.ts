@@ -1,10 +1,11 @@
 /** Nodes. The node agent writes a node's status and labels, and the scheduler reads them. */
 import type { Node } from "../../gen/core-v1.js";
 import { NODES } from "../../resources.js";
+import { rangeWarnings } from "../../types/address-warnings.js";
 import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.js";
 import { AGE, column, listText, NAME, wideColumn } from "../columns.js";
 import type { Column, KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
 import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateNode, validateNodeStatus, validateNodeUpdate } from "./node-rules.js";
@@ -30,7 +31,13 @@ export const NODE: KindDefinition<Node> = {
     update: validateNodeUpdate,
     status: (node, _before, errors) => validateNodeStatus(node, errors),
   },
-  warnings: NO_WARNINGS,
+  warnings: ({ spec: { configSource, externalID, podCIDRs = [] } = {} }) => [
+    ...(configSource ? ["spec.configSource: the feature is removed"] : []),
+    ...(externalID
+      ? ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
+      : []),
+    ...podCIDRs.flatMap((range, i) => rangeWarnings(range, `spec.podCIDRs[${i}]`)),
+  ],
   columns: [
     NAME,
     column("Status", statusText),

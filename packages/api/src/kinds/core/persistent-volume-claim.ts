@@ -5,9 +5,10 @@
 import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
 import { PERSISTENT_VOLUME_CLAIMS } from "../../resources.js";
 import { classNameOf } from "../../types/storage-class-name.js";
+import { claimWarnings, deprecatedAnnotationWarnings } from "../../types/volume-warnings.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { accessModesText } from "./access-modes.js";
@@ -31,7 +32,10 @@ export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
     returnsDeleted: true,
   },
   rules: { ...METADATA_ONLY, always: validateClaim, update: validateClaimUpdate },
-  warnings: NO_WARNINGS,
+  warnings: ({ metadata, spec }) => [
+    ...deprecatedAnnotationWarnings(metadata, ["storage-class"]),
+    ...claimWarnings(spec, "spec"),
+  ],
   columns: [
     NAME,
     column("Status", ({ metadata, status: { phase = "" } = {} }) =>

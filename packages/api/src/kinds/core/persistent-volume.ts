@@ -1,8 +1,9 @@
 /** Persistent volumes: storage that outlives the pods that use it. */
 import type { PersistentVolume, Volume } from "../../gen/core-v1.js";
 import { PERSISTENT_VOLUMES } from "../../resources.js";
-import { volumeWarnings } from "../../types/pod-warnings.js";
+import { nodeTermWarnings } from "../../types/deprecated-node-labels.js";
 import { classNameOf } from "../../types/storage-class-name.js";
+import { deprecatedAnnotationWarnings, volumeWarnings } from "../../types/volume-warnings.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition, Subresource } from "../kind-definition.js";
 import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
@@ -55,8 +56,12 @@ export const PERSISTENT_VOLUME: KindDefinition<PersistentVolume> = {
     },
   },
   rules: { ...METADATA_ONLY, always: validateVolume, update: validateVolumeUpdate },
-  warnings: ({ spec = {} }) => [
+  warnings: ({ metadata, spec = {} }) => [
+    ...deprecatedAnnotationWarnings(metadata, ["storage-class", "mount-options"]),
     ...(spec.persistentVolumeReclaimPolicy === "Recycle" ? [RECYCLED] : []),
+    ...(spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).flatMap((term, i) =>
+      nodeTermWarnings(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`),
+    ),
     ...volumeWarnings(spec as Partial<Volume>, "spec"), // Their types differ slightly.
   ],
   columns: [

@@ -3,6 +3,8 @@ import type { Container, Pod } from "../../gen/core-v1.js";
 import { dnsLabelError } from "../../meta/names.js";
 import { qosClass } from "../../pod-qos.js";
 import { PODS } from "../../resources.js";
+import { ipWarnings } from "../../types/address-warnings.js";
+import { withAppArmorFields } from "../../types/app-armor-annotations.js";
 import { podWarnings } from "../../types/pod-warnings.js";
 import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.js";
 import { withDefaults } from "../../validation/type-definition.js";
@@ -11,7 +13,6 @@ import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definit
 import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
 import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { withAppArmorFields } from "./app-armor-annotations.js";
 import { withMatchedLabels } from "./match-label-keys.js";
 import { BINDING } from "./pod-binding.js";
 import { gatesText, podReason, readyText, restartsText } from "./pod-cells.js";
@@ -93,6 +94,10 @@ export const POD: KindDefinition<Pod> = {
   // Warnings appear only when a pod is created, which a person usually does. Programs that update
   // the pod do not need the warnings again.
   warnings: (pod, before) => (before ? [] : [...nameWarnings(pod), ...podWarnings(pod)]),
+  statusWarnings: ({ status }) =>
+    (["podIPs", "hostIPs"] as const).flatMap((list) =>
+      (status?.[list] ?? []).flatMap(({ ip }, i) => ipWarnings(ip, `status.${list}[${i}].ip`)),
+    ),
   columns: [
     NAME,
     column("Ready", readyText),

@@ -1,9 +1,10 @@
 /** Resource quotas: limits for the total requests of a namespace. */
 import type { ResourceQuota } from "../../gen/core-v1.js";
 import { RESOURCE_QUOTAS } from "../../resources.js";
+import { amountOf } from "../../types/resource-requirements.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./resource-quota-rules.js";
@@ -24,7 +25,7 @@ export const RESOURCE_QUOTA: KindDefinition<ResourceQuota> = {
     update: validateQuotaUpdate,
     status: validateQuotaStatus,
   },
-  warnings: NO_WARNINGS,
+  warnings: (quota, before) => (before ? [] : limitWarnings(quota)),
   columns: [
     NAME,
     column("Request", (quota) => usageText(quota, (name) => !name.startsWith("limits."))),
@@ -42,4 +43,14 @@ function usageText(
   const { hard = {}, used = {} } = report;
   const names = Object.keys(hard).filter(isIn).toSorted();
   return names.map((name) => `${name}: ${used[name] ?? "0"}/${hard[name]}`).join(", ");
+}
+
+function limitWarnings({ spec: { hard = {} } = {} }: ResourceQuota): string[] {
+  return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((name) => {
+    const hasShortName = name === "cpu" || name === "memory";
+    const request = hasShortName && !(`requests.${name}` in hard) ? name : `requests.${name}`;
+    const limit = `limits.${name}`;
+    if (!(limit in hard) || amountOf(hard[request]) <= amountOf(hard[limit])) return [];
+    return `ResourceQuota ${request} (${hard[request]}) should be less than ${limit} (${hard[limit]})`;
+  });
 }

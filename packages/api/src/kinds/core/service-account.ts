@@ -2,7 +2,7 @@ import type { ServiceAccount } from "../../gen/core-v1.js";
 import { SERVICE_ACCOUNTS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const SERVICE_ACCOUNT: KindDefinition<ServiceAccount> = {
@@ -25,7 +25,18 @@ export const SERVICE_ACCOUNT: KindDefinition<ServiceAccount> = {
   defaults: (account) => account,
   strategy: { ...clientOwnedStrategy<ServiceAccount>(), returnsDeleted: true },
   rules: METADATA_ONLY,
-  warnings: NO_WARNINGS,
+  warnings: (now, before) =>
+    limitsSecrets(now) && !(before && limitsSecrets(before))
+      ? [
+          `metadata.annotations[${MOUNTABLE_SECRETS}]: deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets`,
+        ]
+      : [],
   columns: [NAME, column("Secrets", ({ secrets = [] }) => secrets.length), AGE],
   selectableFields: [],
 };
+
+const MOUNTABLE_SECRETS = "kubernetes.io/enforce-mountable-secrets";
+
+function limitsSecrets({ metadata }: ServiceAccount): boolean {
+  return metadata.annotations?.[MOUNTABLE_SECRETS] !== undefined;
+}

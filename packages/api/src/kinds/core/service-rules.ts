@@ -12,6 +12,8 @@ import {
   hasNodePorts,
   isExternallyReachable,
   type ServiceSpec,
+  SOURCE_RANGES_ANNOTATION,
+  sourceRangesOf,
 } from "./service-types.js";
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
@@ -152,6 +154,24 @@ function validateAffinity(
   if (seconds === undefined || (seconds > 0 && seconds <= MAX_AFFINITY_SECONDS)) return;
   const why = `must be greater than 0 and less than ${MAX_AFFINITY_SECONDS}`;
   errors.invalid("spec.sessionAffinityConfig.clientIP.timeoutSeconds", seconds, why);
+}
+
+/** Checks a new or changed annotation. Earlier releases stored any value. */
+export function validateSourceRangesAnnotation(
+  now: Service,
+  before: Service | undefined,
+  errors: FieldErrors,
+): void {
+  const key = SOURCE_RANGES_ANNOTATION;
+  const text = now.metadata.annotations?.[key];
+  const isNew = text !== undefined && text !== before?.metadata.annotations?.[key];
+  if (!isNew || now.spec?.loadBalancerSourceRanges) return;
+  const at = `metadata.annotations[${key}]`;
+  if (now.spec?.type !== "LoadBalancer") errors.forbidden(at, OF_LOAD_BALANCERS);
+  for (const range of sourceRangesOf(now)) {
+    const error = legacyRangeError(range);
+    if (error !== undefined) errors.invalid(at, range, error);
+  }
 }
 
 function validateLoadBalancer(spec: ServiceSpec, errors: FieldErrors): void {

@@ -33,3 +33,14 @@ export function isExternallyReachable(spec: ServiceSpec): boolean {
 export function hasHealthCheck({ type, externalTrafficPolicy }: ServiceSpec): boolean {
   return type === "LoadBalancer" && externalTrafficPolicy === "Local";
 }
+
+export const SOURCE_RANGES_ANNOTATION = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
+/** The clients that a load balancer admits: those of the field, or else of the older annotation. */
+export function sourceRangesOf({ metadata, spec }: Service): readonly string[] {
+  const { loadBalancerSourceRanges: ranges = [] } = spec ?? {};
+  const annotated = metadata.annotations?.[SOURCE_RANGES_ANNOTATION]?.trim();
+  return (ranges.length === 0 && annotated ? annotated.split(",") : ranges).map((range) =>
+    range.trim(),
+  );
+}

@@ -2,6 +2,7 @@
 import type { Service } from "../../gen/core-v1.js";
 import { SERVICES } from "../../resources.js";
 import { DEFAULT_SERVICE_RANGES, familiesOf, type ServiceRanges } from "../../service-ranges.js";
+import { ipWarnings, loadBalancerWarnings, rangeWarnings } from "../../types/address-warnings.js";
 import { AGE, column, labelsText, listText, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
@@ -9,7 +10,11 @@ import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateServiceStatus } from "./service-address-rules.js";
 import { applyServiceDefaults, withFamilies } from "./service-defaults.js";
-import { validateService, validateServiceUpdate } from "./service-rules.js";
+import {
+  validateService,
+  validateServiceUpdate,
+  validateSourceRangesAnnotation,
+} from "./service-rules.js";
 import { prepareServiceUpdate } from "./service-update.js";
 
 /** Creates the Service kind for a cluster with these service IP ranges. */
@@ -29,7 +34,11 @@ export function serviceKind(ranges: ServiceRanges): KindDefinition<Service> {
       ...METADATA_ONLY,
       nameForm: "label",
       always: (service, errors) => validateService(service, families, errors),
-      update: validateServiceUpdate,
+      create: (service, errors) => validateSourceRangesAnnotation(service, undefined, errors),
+      update: (now, before, errors) => {
+        validateServiceUpdate(now, before, errors);
+        validateSourceRangesAnnotation(now, before, errors);
+      },
       status: validateServiceStatus,
     },
   };
@@ -43,7 +52,8 @@ const KIND: Omit<KindDefinition<Service>, "storage" | "strategy" | "rules"> = {
   verbs: COLLECTION_VERBS,
   subresources: [proxySubresource(SERVICES), statusSubresource(SERVICES)],
   defaults: applyServiceDefaults,
-  warnings: serviceWarnings,
+  warnings: (service) => [...serviceWarnings(service), ...addressWarnings(service)],
+  statusWarnings: loadBalancerWarnings,
   columns: [
     NAME,
     column("Type", ({ spec }) => spec?.type ?? ""),
@@ -72,10 +82,14 @@ function prepareService({ spec, ...service }: Service, families: readonly string
 }
 
 /** Warns about fields that have no effect for the service's type (pkg/api/service/warnings.go). */
-function serviceWarnings({ spec = {} }: Service): string[] {
+function serviceWarnings({ metadata, spec = {} }: Service): string[] {
   const { type = "", clusterIP, loadBalancerIP, externalIPs = [], externalName } = spec;
   const isHeadless = type === "ClusterIP" && clusterIP === "None";
   const ignored: readonly (readonly [boolean, string])[] = [
+    [
+      metadata.annotations?.["service.kubernetes.io/topology-aware-hints"] !== undefined,
+      "annotation service.kubernetes.io/topology-aware-hints is deprecated, please use service.kubernetes.io/topology-mode instead",
+    ],
     [isHeadless && Boolean(loadBalancerIP), "spec.loadBalancerIP is ignored for headless services"],
     [isHeadless && externalIPs.length > 0, "spec.externalIPs is ignored for headless services"],
     [
@@ -100,6 +114,18 @@ function serviceWarnings({ spec = {} }: Service): string[] {
     ],
   ];
   return ignored.flatMap(([isSo, text]) => (isSo ? text : []));
+}
+
+function addressWarnings({ spec = {} }: Service): string[] {
+  return [
+    ...(["clusterIPs", "externalIPs"] as const).flatMap((list) =>
+      (spec[list] ?? []).flatMap((ip, i) => ipWarnings(ip, `spec.${list}[${i}]`)),
+    ),
+    ...ipWarnings(spec.loadBalancerIP, "spec.loadBalancerIP"),
+    ...(spec.loadBalancerSourceRanges ?? []).flatMap((range, i) =>
+      rangeWarnings(range, `spec.loadBalancerSourceRanges[${i}]`),
+    ),
+  ];
 }
 
 /** The external address, in the format of kubectl's printService. */

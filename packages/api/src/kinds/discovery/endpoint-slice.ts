@@ -1,8 +1,9 @@
 import type { EndpointSlice } from "../../gen/discovery-v1.js";
 import { ENDPOINT_SLICES } from "../../resources.js";
+import { ipWarnings } from "../../types/address-warnings.js";
 import { AGE, column, abbreviatedListText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateEndpointSlice, validateEndpointSliceUpdate } from "./endpoint-slice-rules.js";
 
@@ -28,7 +29,14 @@ export const ENDPOINT_SLICE: KindDefinition<EndpointSlice> = {
     always: validateEndpointSlice,
     update: validateEndpointSliceUpdate,
   },
-  warnings: NO_WARNINGS,
+  warnings: ({ addressType, endpoints }, before) => [
+    ...(addressType === "FQDN" && !before
+      ? ["spec.addressType: FQDN endpoints are deprecated"]
+      : []),
+    ...(addressType === "IPv6" ? endpoints : []).flatMap(({ addresses }, i) =>
+      addresses.flatMap((ip, j) => ipWarnings(ip, `endpoints[${i}].addresses[${j}]`)),
+    ),
+  ],
   columns: [
     NAME,
     column("AddressType", ({ addressType }) => addressType),

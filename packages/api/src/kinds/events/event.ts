@@ -41,6 +41,12 @@ export const EVENT_OF_EVENTS: KindDefinition<Event, CoreEvent> = {
   strategy: { ...clientOwnedStrategy<CoreEvent>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, create: validateNewEvent, update: validateEventUpdate },
   warnings: NO_WARNINGS,
+  unsetJsonFields: {
+    eventTime: null,
+    deprecatedSource: {},
+    deprecatedFirstTimestamp: null,
+    deprecatedLastTimestamp: null,
+  },
   columns: EVENT_COLUMNS.map((column) => ({
     ...column,
     cell: (event, nowMs) => column.cell(coreEventOf(event), nowMs),

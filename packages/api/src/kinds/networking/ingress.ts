@@ -1,6 +1,7 @@
 /** Ingresses: route requests to services by host and path. */
 import type { Ingress, IngressRule } from "../../gen/networking-v1.js";
 import { INGRESSES } from "../../resources.js";
+import { loadBalancerWarnings } from "../../types/address-warnings.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
@@ -38,6 +39,7 @@ export const INGRESS: KindDefinition<Ingress> = {
       : [
           `annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`,
         ],
+  statusWarnings: loadBalancerWarnings,
   columns: [
     NAME,
     column("Class", ({ spec }) => spec?.ingressClassName ?? "<none>"),

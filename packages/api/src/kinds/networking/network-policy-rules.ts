@@ -5,14 +5,9 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from "../../gen/networking-v1.js";
-import {
-  ipText,
-  legacyRangeError,
-  parseRange,
-  rangeHolds,
-  rangeText,
-} from "../../meta/ip-range.js";
+import { legacyRangeError, parseRange, rangeHolds } from "../../meta/ip-range.js";
 import type { Given } from "../../resource.js";
+import { rangeWarnings } from "../../types/address-warnings.js";
 import { validatePort, validateTargetPort } from "../../types/validate-port.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { validateSelector } from "../../validation/validate-selector.js";
@@ -146,21 +141,4 @@ export function networkPolicyWarnings(policy: Given<NetworkPolicy>): string[] {
     ...rangeWarnings(cidr, `${at}.cidr`),
     ...except.flatMap((text, i) => rangeWarnings(text, `${at}.except[${i}]`)),
   ]);
-}
-
-function rangeWarnings(text: string, at: string): string[] {
-  const range = parseRange(text);
-  if (!range) return [];
-  const canonical = rangeText(range);
-  const { address } = range;
-  const single = `${ipText(address)}/${address.family === "IPv4" ? 32 : 128}`;
-  const asWritten = `${ipText(address)}/${range.prefix}`;
-  if (asWritten !== canonical)
-    return [
-      `${at}: CIDR value "${text}" is ambiguous in this context (should be "${canonical}" or "${single}"?)`,
-    ];
-  if (text === canonical) return [];
-  return [
-    `${at}: IPv6 CIDR value "${text}" should be in RFC 5952 canonical format ("${canonical}")`,
-  ];
 }

@@ -3,13 +3,14 @@ import type { Toleration } from "../../gen/core-v1.js";
 import type { RuntimeClass } from "../../gen/node-v1.js";
 import { dnsLabelError } from "../../meta/names.js";
 import { RUNTIME_CLASSES } from "../../resources.js";
+import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.js";
 import { checkTolerations } from "../../types/toleration.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { checkImmutable } from "../../validation/validate-amount.js";
 import { validateLabels } from "../../validation/validate-meta.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const RUNTIME_CLASS: KindDefinition<RuntimeClass> = {
@@ -28,7 +29,11 @@ export const RUNTIME_CLASS: KindDefinition<RuntimeClass> = {
     update: (now, before, errors) =>
       checkImmutable("handler", { now: now.handler, before: before.handler }, errors),
   },
-  warnings: NO_WARNINGS,
+  warnings: ({ scheduling }) =>
+    Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) => {
+      const why = nodeLabelDeprecation(key);
+      return why === undefined ? [] : `scheduling.nodeSelector: ${why}`;
+    }),
   columns: [NAME, column("Handler", ({ handler }) => handler), AGE],
   selectableFields: [],
 };

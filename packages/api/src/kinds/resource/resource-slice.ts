@@ -2,7 +2,7 @@
 import type { ResourceSlice } from "../../gen/resource-v1.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateSlice } from "./slice-rules.js";
 
@@ -34,7 +34,12 @@ export const RESOURCE_SLICE: KindDefinition<ResourceSlice> = {
           errors.invalid(`spec.${field}`, now?.[field], "field is immutable");
     },
   },
-  warnings: NO_WARNINGS,
+  warnings: ({ spec: { driver } }) =>
+    driver === driver.toLowerCase()
+      ? []
+      : [
+          `spec.driver: driver names should be lowercase; "${driver}" contains uppercase characters`,
+        ],
   columns: [
     NAME,
     column("Node", ({ spec }) => spec.nodeName ?? ""),

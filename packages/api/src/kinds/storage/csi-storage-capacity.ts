@@ -4,7 +4,7 @@ import type { CSIStorageCapacity } from "../../gen/storage-v1.js";
 import { dnsSubdomainError } from "../../meta/names.js";
 import { parseQuantity } from "../../meta/quantity.js";
 import type { Given } from "../../resource.js";
-import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.js";
+import { nodeLabelDeprecation, nodeTermWarnings } from "../../types/deprecated-node-labels.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { validateSelector } from "../../validation/validate-selector.js";
 import { column, NAME } from "../columns.js";
@@ -57,11 +57,7 @@ function validateCapacity(object: Given<CSIStorageCapacity>, errors: FieldErrors
 function topologyWarnings({ nodeTopology }: CSIStorageCapacity): string[] {
   const { matchExpressions = [], matchLabels = {} } = nodeTopology ?? {};
   return [
-    ...matchExpressions.flatMap(({ key }, i) => {
-      const why = nodeLabelDeprecation(key);
-      const at = `nodeTopology.matchExpressions[${i}].key`;
-      return why === undefined ? [] : `${at}: ${key} is ${why}`;
-    }),
+    ...nodeTermWarnings({ matchExpressions }, "nodeTopology"),
     ...Object.keys(matchLabels).flatMap((key) => {
       const why = nodeLabelDeprecation(key);
       return why === undefined ? [] : `nodeTopology.matchLabels.${key}: ${why}`;

@@ -1,7 +1,7 @@
 /** Builds the status of gateways and routes from a plan. */
 import { HTTP_ROUTES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
+import type { Gateway, GatewayClass, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import type { PlannedListener, PlannedParent } from "./gateway-routes.js";
@@ -11,6 +11,18 @@ import { findIgnoredGatewayFields, findIgnoredRouteFields } from "./unsupported-
 export interface ConditionContext {
   readonly nowText: string;
   readonly generation: number | undefined;
+}
+
+export function gatewayClassStatus(
+  { metadata: { generation }, spec, status }: GatewayClass,
+  nowText: string,
+): GatewayClass["status"] {
+  const ignored = spec.parametersRef ? ["spec.parametersRef"] : [];
+  const accepted = withIgnoredFields(condition("Accepted", undefined), ignored);
+  return {
+    ...status,
+    conditions: mergeConditions(status?.conditions, { nowText, generation }, [accepted]),
+  };
 }
 
 export function gatewayStatus(
@@ -90,7 +102,7 @@ export function routeStatus(
 
 type NewCondition = Pick<Condition, "message" | "reason" | "status" | "type">;
 
-export function condition(type: string, fault: ConditionFault | undefined): NewCondition {
+function condition(type: string, fault: ConditionFault | undefined): NewCondition {
   return fault
     ? { type, status: "False", ...fault }
     : { type, status: "True", reason: type, message: "" };
@@ -103,7 +115,7 @@ function withIgnoredFields(accepted: NewCondition, fields: readonly string[]): N
 }
 
 /** Merges conditions. The transition time only changes with the status. */
-export function mergeConditions(
+function mergeConditions(
   before: readonly Condition[] = [],
   { nowText, generation }: ConditionContext,
   now: readonly NewCondition[],

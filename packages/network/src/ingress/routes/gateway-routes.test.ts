@@ -1,6 +1,6 @@
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import { describe, expect, it } from "vitest";
-import { gatewayStatus, routeStatus } from "./gateway-conditions.js";
+import { gatewayClassStatus, gatewayStatus, routeStatus } from "./gateway-conditions.js";
 import { type GatewayObjects, planGateways } from "./gateway-routes.js";
 import { loadPatternCompiler } from "./regular-expression.js";
 import { RouteTable } from "./route-table.js";
@@ -358,3 +358,14 @@ it.each([
     );
   },
 );
+
+it("gatewayClassStatus() says that the parameters of a class have no effect", () => {
+  const parametersRef = { group: "", kind: "ConfigMap", name: "a" };
+  const status = gatewayClassStatus(
+    { metadata: {}, spec: { controllerName: "a", parametersRef } },
+    "",
+  );
+  expect(status?.conditions).toMatchObject([
+    { status: "True", message: "these fields have no effect: spec.parametersRef" },
+  ]);
+});

@@ -217,3 +217,14 @@ it("lets one rule cover all ports, except for a service that scales to zero", ()
   expect(coverage({ [ALL_PORTS]: "true" })).toEqual([true, undefined]);
   expect(coverage({ [ALL_PORTS]: "true", [ON_DEMAND]: "web" })).toEqual([undefined, undefined]);
 });
+
+it("planService() takes source ranges from the old annotation, unless the field has some", () => {
+  const annotations = {
+    "service.beta.kubernetes.io/load-balancer-source-ranges": "10.0.0.0/8, 172.16.0.0/12",
+  };
+  const rangesOf = (spec: Partial<Spec>): unknown =>
+    planService(service(spec, { metadata: { name: "web", annotations } }), [], NODE).rules[0]
+      ?.sourceRanges;
+  expect(rangesOf({})).toEqual(["10.0.0.0/8", "172.16.0.0/12"]);
+  expect(rangesOf({ loadBalancerSourceRanges: ["10.1.0.0/16"] })).toEqual(["10.1.0.0/16"]);
+});

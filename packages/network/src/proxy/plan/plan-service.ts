@@ -6,7 +6,7 @@
 import { ALL_PORTS, ON_DEMAND } from "@sagong/api/extensions";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { hasHealthCheck, type ServiceSpec } from "@sagong/api/kinds";
+import { hasHealthCheck, type ServiceSpec, sourceRangesOf } from "@sagong/api/kinds";
 import {
   type IpFamily,
   ipText,
@@ -56,7 +56,7 @@ export function planService(
     return clusterIp === undefined ? [] : [{ family, clusterIp }];
   });
   for (const { family, clusterIp } of families) {
-    const addresses = addressesOf({ spec, status }, { family, node });
+    const addresses = addressesOf({ metadata, spec, status }, { family, node });
     const ready = new Set<string>();
     local.set(family, ready);
     for (const [index, port] of (spec.ports ?? []).entries()) {
@@ -105,16 +105,17 @@ function affinityOf({ sessionAffinity, sessionAffinityConfig }: ServiceSpec): nu
 }
 
 function addressesOf(
-  { spec, status }: { readonly spec: ServiceSpec; readonly status: Service["status"] },
+  service: Service,
   { family, node }: { readonly family: IpFamily; readonly node: ProxyNode },
 ): Pick<ServiceRule, "externalIps" | "loadBalancerIps" | "sourceRanges"> {
+  const { spec, status } = service;
   // With `ipMode: Proxy` the load balancer must receive all packets, because it modifies them
   // (KEP-1860).
   const loadBalancerIps = (status?.loadBalancer?.ingress ?? [])
     .filter(({ ipMode = "VIP" }) => ipMode === "VIP")
     .flatMap(({ ip }) => canonicalIp(ip, family) ?? []);
-  const ranges = (spec.loadBalancerSourceRanges ?? [])
-    .flatMap((text) => parseRange(text.trim()) ?? []) // Older API servers accepted spaces.
+  const ranges = sourceRangesOf(service)
+    .flatMap((text) => parseRange(text) ?? [])
     .filter(({ address }) => address.family === family);
   const admitsNode = node.addresses
     .flatMap((ip) => parseIp(ip) ?? [])
@@ -123,7 +124,7 @@ function addressesOf(
   // that address as their source.
   const own = admitsNode ? loadBalancerIps.flatMap((ip) => parseIp(ip) ?? []) : [];
   return {
-    externalIps: (spec.externalIPs ?? []).flatMap((ip) => canonicalIp(ip, family) ?? []),
+    externalIps: (spec?.externalIPs ?? []).flatMap((ip) => canonicalIp(ip, family) ?? []),
     loadBalancerIps,
     sourceRanges: [
       ...ranges.map(rangeText),

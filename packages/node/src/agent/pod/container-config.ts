@@ -38,6 +38,7 @@ import { serviceVariables } from "./service-variables.js";
 import { terminationMount } from "./termination-message.js";
 import { anonymousVolumesFolder } from "./volumes/anonymous-volumes.js";
 import { containerDevices, containerMounts } from "./volumes/container-mounts.js";
+import { readEnvFileValue } from "./volumes/read-env-file.js";
 import type { VolumeContext } from "./volumes/volume-context.js";
 
 export interface Attempt {
@@ -167,6 +168,7 @@ async function resolveEnvironment(
     },
     configMaps: await loadExistingObjects(references.configMaps, (name) => sources.configMap(name)),
     secrets: await loadExistingObjects(references.secrets, (name) => sources.secret(name)),
+    readFileKey: (selector) => readEnvFileValue(place, selector),
   });
   // Device variables override those of the pod, because they describe where the devices really are.
   const devices = Object.entries(await sources.deviceVariables(pod, container));

@@ -23,6 +23,7 @@ function environment(
       ["cm", { metadata: {}, data: { one: "1", two: "2" } }],
     ]),
     secrets: new Map<string, Secret>([["s", { metadata: {}, data: { three: base64("3") } }]]),
+    readFileKey: ({ key }) => (key === "four" ? "4" : undefined),
     ...more,
   });
   return Object.fromEntries(variables.map(({ name, value }) => [name, value]));
@@ -40,6 +41,15 @@ describe("containerEnvironment()", () => {
       two: "2",
       S_three: "3",
     });
+  });
+
+  it("reads a key of a file, and skips a missing key only if it is optional", () => {
+    const file = { volumeName: "data", path: "env" };
+    expect(from({ fileKeyRef: { ...file, key: "four" } })).toBe("4");
+    expect(from({ fileKeyRef: { ...file, key: "five", optional: true } })).toBeUndefined();
+    expect(() => from({ fileKeyRef: { ...file, key: "five" } })).toThrow(
+      '"five" not found in file "env"',
+    );
   });
 
   it("rejects a value with a NUL byte, and keeps the value out of the error", () => {

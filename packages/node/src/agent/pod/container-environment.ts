@@ -3,7 +3,14 @@
  * replaced by the value of an earlier variable. Config maps and secrets are passed as data. Pure.
  */
 import { allContainers, type Stored } from "@sagong/api";
-import type { ConfigMap, Container, EnvVarSource, Pod, Secret } from "@sagong/api/gen/core-v1";
+import type {
+  ConfigMap,
+  Container,
+  EnvVarSource,
+  FileKeySelector,
+  Pod,
+  Secret,
+} from "@sagong/api/gen/core-v1";
 import { configError } from "../runtime/runtime.js";
 import { downwardField, type PodAddresses, resourceField } from "./downward-api.js";
 import { expandVariables } from "./expand-variables.js";
@@ -20,6 +27,8 @@ export interface EnvironmentInput extends PodAddresses {
   /** Keyed by name in the pod's namespace. A missing entry means that the object does not exist. */
   readonly configMaps: ReadonlyMap<string, ConfigMap>;
   readonly secrets: ReadonlyMap<string, Secret>;
+  /** Returns undefined if the file lacks the key. */
+  readonly readFileKey: (selector: FileKeySelector) => string | undefined;
 }
 
 export interface EnvironmentVariable {
@@ -107,8 +116,14 @@ function resolveValueFrom(input: EnvironmentInput, source: EnvVarSource): string
     });
   }
   if (source.resourceFieldRef) return resourceField(input, source.resourceFieldRef);
+  if (source.fileKeyRef) {
+    const { key, path, optional } = source.fileKeyRef;
+    const value = input.readFileKey(source.fileKeyRef);
+    if (value !== undefined || optional) return value;
+    throw configError(`environment variable key "${key}" not found in file "${path}"`);
+  }
   throw configError(
-    "unsupported valueFrom: expected fieldRef, resourceFieldRef, configMapKeyRef or secretKeyRef",
+    "unsupported valueFrom: expected fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef or fileKeyRef",
   );
 }
 

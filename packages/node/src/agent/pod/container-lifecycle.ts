@@ -10,13 +10,18 @@ import {
   NETWORK_SYSCTLS,
   ULIMITS,
 } from "@sagong/api/extensions";
-import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import type { Container, EphemeralContainer, Pod } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
 import { anySignal, type Clock, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig } from "../runtime/model/container-config.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
-import { type ContainerRuntime, RuntimeError, type RuntimeHandler } from "../runtime/runtime.js";
+import {
+  configError,
+  type ContainerRuntime,
+  RuntimeError,
+  type RuntimeHandler,
+} from "../runtime/runtime.js";
 import { containerConfig } from "./container-config.js";
 import { MIN_GRACE_MS, MIN_STOP_MS, specGracePeriodMs } from "./grace-period.js";
 import { ensureImage } from "./images/ensure-image.js";
@@ -34,6 +39,7 @@ import {
 } from "./resize/resource-limits.js";
 import { type LifecycleHandlerContext, runLifecycleHandler } from "./run-lifecycle-handler.js";
 import { checkImageUser, ignoredContainerFields, notAppliedWarning } from "./security-context.js";
+import { unappliedSettingWarnings } from "./unapplied-settings.js";
 import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
 import { waitForExits } from "./wait-for-exits.js";
 
@@ -105,13 +111,21 @@ export class ContainerLifecycle {
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
       mkdirSync(this.#options.logDir, { recursive: true });
       const image = await this.#ensureImage(container);
-      const config = await containerConfig(container, { ...action, image }, context);
+      const config = {
+        ...(await containerConfig(container, { ...action, image }, context)),
+        ...(await this.#findTarget(container, context.sandboxId)),
+      };
       // The agent has already listed the containers that it stops.
       if (this.#options.signal.aborted) return;
       if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
       const needsFiles = config.mounts.some((mount) => mount.copyFromImage !== undefined);
       if (needsFiles && image && !context.handler.features.fillsVolumes) event(NOT_FILLED_WARNING);
       this.#reportIgnoredKernelSettings(config);
+      const runsOn = {
+        podIp: context.podIp,
+        isHostProcess: !context.handler.features.unpacksImages,
+      };
+      if (attempt === 0) for (const one of unappliedSettingWarnings(container, runsOn)) event(one);
       const id = await runtime.createContainer(context.sandboxId, config, ending);
       containerId = id;
       event({ container, type: "Normal", reason: "Created", message: "Container created" });
@@ -223,6 +237,19 @@ export class ContainerLifecycle {
     });
     checkImageUser(pod, container, image);
     return image;
+  }
+
+  /** Finds the container whose processes an ephemeral container wants to see. */
+  async #findTarget(
+    { targetContainerName: name }: EphemeralContainer,
+    sandboxId: string,
+  ): Promise<Pick<ContainerConfig, "targetContainerId">> {
+    if (name === undefined) return {};
+    const target = (await this.#dependencies.runtime.listContainers()).find(
+      (one) => one.sandboxId === sandboxId && one.name === name && one.phase === "running",
+    );
+    if (!target) throw configError(`the target container "${name}" is not running`);
+    return { targetContainerId: target.id };
   }
 
   /**

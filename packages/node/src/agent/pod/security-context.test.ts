@@ -56,7 +56,7 @@ it("containerSecurity() rejects a profile without a name (CVE-2023-2431)", () =>
 describe("ignoredSecurityFields()", () => {
   it("lists only the settings that are requested but not applied", () => {
     const [pod] = podAndContainer(
-      { runAsUser: 1, fsGroup: 2, supplementalGroups: [] },
+      { runAsUser: 1, fsGroup: 2, supplementalGroups: [], seLinuxOptions: {} },
       { privileged: false, allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
     );
     expect(ignoredSecurityFields(pod, ["runAsUser"])).toEqual([

@@ -134,7 +134,7 @@ function definedUserFields({ runAsUser, runAsGroup, runAsNonRoot }: UserFields =
 
 /**
  * Returns the paths of security fields that are set but not in `applied`. Fields that request
- * nothing (false, an empty list) are skipped.
+ * nothing (false, an empty list or object) are skipped.
  */
 export function ignoredSecurityFields({ spec }: Pod, applied: readonly string[]): string[] {
   return [
@@ -161,7 +161,8 @@ function ignoredFields(
   applied: readonly string[],
 ): string[] {
   return Object.entries(context ?? {}).flatMap(([field, value]) => {
-    const isEmpty = value === undefined || (Array.isArray(value) && value.length === 0);
+    const isEmpty =
+      value === undefined || (typeof value === "object" && Object.keys(value).length === 0);
     const asksForNothing = value === false && field !== "allowPrivilegeEscalation";
     return isEmpty || asksForNothing || applied.includes(field) ? [] : `${path}.${field}`;
   });

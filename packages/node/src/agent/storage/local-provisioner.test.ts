@@ -147,3 +147,11 @@ it("reports that volume clones are not supported", async () => {
     expect(message).toContain("snapshots and copies are not supported");
   });
 });
+
+it("creates no empty volume for a claim that selects an existing one", async () => {
+  await runPodOnClaim("chosen", "chooser", "true", { selector: { matchLabels: { a: "1" } } });
+  await cluster.until("chooser", (pod) => {
+    const { message } = statusOf(pod, "main").state?.waiting ?? {};
+    expect(message).toContain("a claim with a selector gets no new volume");
+  });
+});

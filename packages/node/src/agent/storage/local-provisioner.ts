@@ -36,6 +36,7 @@ import {
   nodeOfVolume,
   PROVISIONED_BY,
   SELECTED_NODE,
+  selectsVolumes,
 } from "@sagong/api/types";
 import type { Clock, Logger } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
@@ -202,10 +203,8 @@ export class LocalProvisioner {
     return name;
   }
 
-  #requireProvisionable(
-    { metadata, spec }: PersistentVolumeClaim,
-    storageClass?: StorageClass,
-  ): void {
+  #requireProvisionable(claim: PersistentVolumeClaim, storageClass?: StorageClass): void {
+    const { metadata, spec } = claim;
     const about = `persistentvolumeclaim "${metadata.name}"`;
     const selected = metadata.annotations?.[SELECTED_NODE] ?? this.#nodeName;
     if (storageClass?.provisioner !== LOCAL_PROVISIONER || selected !== this.#nodeName)
@@ -214,6 +213,8 @@ export class LocalProvisioner {
       throw new VolumeError(
         `${about}: class "${storageClass.metadata.name}" does not support Block volumes`,
       );
+    if (selectsVolumes(claim))
+      throw new VolumeError(`${about}: a claim with a selector gets no new volume`);
     if (spec?.dataSource || spec?.dataSourceRef)
       throw new VolumeError(
         `${about}: snapshots and copies are not supported, volumes start empty`,

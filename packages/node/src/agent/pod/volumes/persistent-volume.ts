@@ -6,7 +6,7 @@ import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs
 import { dirname, join } from "node:path";
 import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
-import { csiVolumeOf } from "@sagong/api/types";
+import { csiVolumeOf, mountOptionsOf } from "@sagong/api/types";
 import { isMounted } from "../../runtime/mounts.js";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
@@ -66,7 +66,7 @@ async function resolveVolumePath(
   if (driven) return sources.mountCsi({ pod, podDir, volume: driven, isReadOnly, group });
   if (spec.nfs) {
     const target = join(dirname(link), NFS_FOLDER, name);
-    await mountNfs(spec.nfs, { target, options: spec.mountOptions ?? [] });
+    await mountNfs(spec.nfs, { target, options: mountOptionsOf(volume) });
     return target;
   }
   if (!spec.local) {
@@ -84,7 +84,7 @@ async function resolveVolumePath(
   }
   if (stats?.isBlockDevice()) {
     const target = join(dirname(link), DEVICES_FOLDER, name);
-    const source = { volumeName: name, device: path, fsType, options: spec.mountOptions ?? [] };
+    const source = { volumeName: name, device: path, fsType, options: mountOptionsOf(volume) };
     await sources.mountDevice({ ...source, pod, target, isReadOnly, group });
     return target;
   }

@@ -27,15 +27,9 @@ const FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | O_PATH;
  * Mounts the path at `place` and returns `place`. Links inside the volume are resolved at the time
  * of the call.
  */
-export async function bindSubPath({ root, path }: MountSource, place: string): Promise<string> {
-  const top = realpathSync(root);
-  let opened = openSync(top, FLAGS);
+export async function bindSubPath(inVolume: MountSource, place: string): Promise<string> {
+  const opened = openInsideVolume(inVolume);
   try {
-    for (const step of relative(top, realpathSync(path)).split("/").filter(Boolean)) {
-      const next = openChildPath(opened, step);
-      closeSync(opened);
-      opened = next;
-    }
     // Removes the mount of the container's previous attempt.
     await unmountBelow(place);
     removeTreeSync(place);
@@ -48,6 +42,22 @@ export async function bindSubPath({ root, path }: MountSource, place: string): P
   } finally {
     closeSync(opened);
   }
+}
+
+/** Opens the path without access to its content. Throws `VolumeError` if it leaves the volume. */
+export function openInsideVolume({ root, path }: MountSource): number {
+  const top = realpathSync(root);
+  const steps = relative(top, realpathSync(path)).split("/").filter(Boolean);
+  let opened = openSync(top, FLAGS);
+  for (const step of steps) {
+    const folder = opened;
+    try {
+      opened = openChildPath(folder, step);
+    } finally {
+      closeSync(folder);
+    }
+  }
+  return opened;
 }
 
 function openChildPath(folder: number, step: string): number {

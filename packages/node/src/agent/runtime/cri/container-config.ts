@@ -6,6 +6,7 @@ import {
   LinuxContainerSecurityContext,
   Mount as CriMount,
   MountPropagation,
+  NamespaceMode,
   ProfileType,
   SecurityProfile as CriSecurityProfile,
   Signal,
@@ -127,7 +128,7 @@ const PROPAGATIONS = {
 } as const;
 
 function securityContext(
-  { security = {}, user }: ContainerConfig,
+  { security = {}, user, targetContainerId: targetId }: ContainerConfig,
   { sandbox, userName = "" }: ContainerContext,
 ): LinuxContainerSecurityContext {
   const { privileged = false, capabilities, procMount = "Default" } = security;
@@ -138,7 +139,10 @@ function securityContext(
       dropCapabilities: capabilities.drop,
     },
     privileged,
-    namespaceOptions: namespacesOf(sandbox),
+    namespaceOptions: {
+      ...namespacesOf(sandbox),
+      ...(targetId === undefined ? {} : { pid: NamespaceMode.TARGET, targetId }),
+    },
     ...userFields(user),
     runAsUsername: userName,
     readonlyRootfs: security.readOnlyRootFilesystem ?? false,

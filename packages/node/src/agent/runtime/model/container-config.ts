@@ -56,6 +56,8 @@ export interface ContainerConfig {
   readonly devices?: readonly Device[];
   /** Replaces the image's stop signal, for example `SIGQUIT`. Default: the image's, or SIGTERM. */
   readonly stopSignal?: string | undefined;
+  /** A running container of the pod, whose PID namespace this container joins. */
+  readonly targetContainerId?: string | undefined;
 }
 
 /** The part of a container's configuration that can change while it runs. */

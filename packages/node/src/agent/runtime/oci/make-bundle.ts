@@ -33,6 +33,8 @@ export interface BundleContext {
   readonly networkNamespace: string | undefined;
   /** Undefined if the container uses the machine's users. */
   readonly userNamespace: string | undefined;
+  /** The namespace of another container to join. */
+  readonly pidNamespace?: string | undefined;
   readonly createdAtMs: number;
 }
 
@@ -60,6 +62,7 @@ export function makeBundle(config: ContainerConfig, place: BundleContext): Bundl
     sandbox: sandbox.config,
     namespaces: {
       ...sharedNamespaces(podFolder),
+      ...(place.pidNamespace === undefined ? {} : { pid: place.pidNamespace }),
       ...(networkNamespace === undefined ? {} : { network: networkNamespace }),
       ...(userNamespace === undefined ? {} : { user: userNamespace }),
     },

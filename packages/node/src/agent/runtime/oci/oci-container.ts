@@ -199,6 +199,13 @@ export class OciContainer extends LocalContainer<OciRecord> {
     return attachOci({ logPath, stdin, resize, tty, isRunning, clock });
   }
 
+  /** The path of the container's PID namespace. Throws `RuntimeError` if it does not run. */
+  pidNamespace(): string {
+    const { child, config } = this.record;
+    if (child && isSameProcess(child)) return `/proc/${child.pid}/ns/pid`;
+    throw new RuntimeError("CreateContainerError", `container ${config.name} is not running`);
+  }
+
   /** Sends the image's stop signal to the first process, and SIGKILL after `graceMs`. */
   async stop(graceMs: number): Promise<void> {
     await this.awaitStart();

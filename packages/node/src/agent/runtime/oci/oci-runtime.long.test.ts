@@ -100,6 +100,21 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       expect(await waitForExit(await start("two", script))).toMatchObject({ exitCode: 0 });
     });
 
+    it("lets a container join the PID namespace of its target", async () => {
+      const pod = await runtime.runPodSandbox({
+        ...POD,
+        uid: "debug",
+        logDirectory: join(dir, "logs"),
+      });
+      onTestFinished(() => runtime.removePodSandbox(pod));
+      const targetContainerId = await create("target", "exec sleep 1002", {}, pod);
+      await runtime.startContainer(targetContainerId);
+      const script = "[ $$ != 1 ] && grep -q 1002 /proc/1/cmdline";
+      const id = await create("debugger", script, { targetContainerId }, pod);
+      await runtime.startContainer(id);
+      expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
+    });
+
     it("stops the init process of a shared PID namespace when the node or pod stops", async () => {
       const config = { ...POD, uid: "shared", logDirectory: join(dir, "logs"), sharedPid: true };
       const pod = await runtime.runPodSandbox(config);

@@ -248,6 +248,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     const mounts = await this.#newVolumes.prepare(config, image, podFolder, signal);
     const userNamespace = await this.sandboxes.userNamespace(sandbox);
     if (sandbox.config.sharedPid) await this.#ensureSharedNamespaces(podFolder, userNamespace);
+    const { targetContainerId: target } = config;
     const complete = { ...config, mounts };
     const bundle = makeBundle(complete, {
       id,
@@ -257,6 +258,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       folder,
       networkNamespace: this.sandboxes.networkNamespace(sandboxId),
       userNamespace,
+      pidNamespace: target === undefined ? undefined : this.containers.get(target).pidNamespace(),
       createdAtMs: this.#dependencies.clock.wallMs(),
     });
     const spec = await this.#runc.adaptSpec(adaptToAgentNamespace(bundle.spec));

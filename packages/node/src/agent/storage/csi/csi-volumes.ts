@@ -76,6 +76,12 @@ export class CsiVolumes {
     const { client, signal, drivers } = this.#dependencies;
     const described = await ifFound(client.get(CSI_DRIVERS, { name: volume.driver }, { signal }));
     if (this.#published.has(target) && !described?.spec.requiresRepublish) return target;
+    const mode = volume.isInline ? "Ephemeral" : "Persistent";
+    const modes = described?.spec.volumeLifecycleModes ?? [mode];
+    if (!modes.includes(mode))
+      throw new VolumeError(
+        `volume mode "${mode}" not supported by driver ${volume.driver} (only supports ${JSON.stringify(modes)})`,
+      );
     const driver = drivers.get(volume.driver);
     await this.#mutex.run(recordKey(volume), () =>
       this.#publish({ ...request, target, driver, described }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { AppArmorProfile, Pod } from "../../gen/core-v1.js";
+import type { AppArmorProfile, Pod } from "../gen/core-v1.js";
 import { withAppArmorFields } from "./app-armor-annotations.js";
 
 const KEY = "container.apparmor.security.beta.kubernetes.io/a";

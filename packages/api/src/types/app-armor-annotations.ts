@@ -3,9 +3,9 @@
  * manifests still use them, but nodes read only the field (k8s.io/kubernetes
  * applyAppArmorVersionSkew).
  */
-import type { AppArmorProfile, Container, Pod } from "../../gen/core-v1.js";
+import type { AppArmorProfile, Container, Pod, PodSpec } from "../gen/core-v1.js";
 
-const PREFIX = "container.apparmor.security.beta.kubernetes.io/";
+export const APP_ARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 const LOCAL = "localhost/";
 
 /** Copies the annotations of a new pod to the containers' fields. A field that is already set stays. */
@@ -13,15 +13,17 @@ export function withAppArmorFields(pod: Pod): Pod {
   const { spec, metadata } = pod;
   const { annotations = {} } = metadata;
   const isWindows = spec?.os?.name === "windows";
-  if (!spec || isWindows || !Object.keys(annotations).some((key) => key.startsWith(PREFIX))) {
+  if (
+    !spec ||
+    isWindows ||
+    !Object.keys(annotations).some((key) => key.startsWith(APP_ARMOR_PREFIX))
+  ) {
     return pod;
   }
-  const ofPod = spec.securityContext?.appArmorProfile;
   const withField = (container: Container): Container => {
-    const { securityContext, name } = container;
-    const said = profileOf(annotations[`${PREFIX}${name}`]);
-    if (!said || securityContext?.appArmorProfile || isSameProfile(said, ofPod)) return container;
-    return { ...container, securityContext: { ...securityContext, appArmorProfile: said } };
+    const appArmorProfile = profileToCopy(annotations, spec, container);
+    if (!appArmorProfile) return container;
+    return { ...container, securityContext: { ...container.securityContext, appArmorProfile } };
   };
   const { initContainers } = spec;
   return {
@@ -32,6 +34,17 @@ export function withAppArmorFields(pod: Pod): Pod {
       ...(initContainers && { initContainers: initContainers.map(withField) }),
     },
   };
+}
+
+/** The profile in a container's annotation. Undefined if the fields already decide. */
+export function profileToCopy(
+  annotations: Readonly<Record<string, string>>,
+  spec: PodSpec,
+  { name, securityContext }: Container,
+): AppArmorProfile | undefined {
+  const said = profileOf(annotations[`${APP_ARMOR_PREFIX}${name}`]);
+  if (!said || securityContext?.appArmorProfile) return undefined;
+  return isSameProfile(said, spec.securityContext?.appArmorProfile) ? undefined : said;
 }
 
 /** The profile, or undefined if the text is invalid. Validation reports that error. */

@@ -1,0 +1,22 @@
+// @ts-check
+/** The docs' list of the fields, annotations and kinds that Sagong does not apply. */
+import {
+  FIELD_SUPPORT,
+  IGNORED_GATEWAY_RESOURCES,
+} from "../../../packages/api/dist/kinds/support/field-support.js";
+import { table } from "./markdown.mjs";
+
+export function unappliedFieldsTable() {
+  // A template has the rows of a pod.
+  const types = Object.entries(FIELD_SUPPORT).filter(([type]) => !type.endsWith("TemplateSpec"));
+  const rows = types.flatMap(([type, { reported = [] }]) =>
+    reported.map(({ fields = "", annotation, by, why }) => {
+      const names = annotation
+        ? `annotation \`${annotation.replace(/\/$/, "/*")}\``
+        : fields.replaceAll(/\S+/g, "`$&`").replaceAll(" ", ", ");
+      return [type.split(".").at(-1) ?? "", names, by, why];
+    }),
+  );
+  const kinds = [...IGNORED_GATEWAY_RESOURCES].map(([name, why]) => [name, "all", "warning", why]);
+  return table(["type", "fields", "report", "limit"], [...rows, ...kinds]);
+}
