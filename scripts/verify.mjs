@@ -26,6 +26,7 @@ await runNamedScript("verify", {
     "our store starts on the folders of kubeadm's etcd under kube-apiserver (Linux, root)",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-podman": "the Compose projects of test/compose under Podman (Linux, root)",
+  "compare-races": "many writers at once, and warnings, on kube-apiserver and on ours",
   "compare-validation": "unusual objects on kube-apiserver and on ours",
   "import-projects":
     "the manifests of a folder of Compose projects, with kubectl on both API servers",

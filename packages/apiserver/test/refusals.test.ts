@@ -190,7 +190,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
     });
     expect(deletion["reason"]).toBe("Conflict");
     expect(String(deletion["message"])).toContain(
-      "Precondition failed: UID in precondition: another, UID in object meta: ",
+      "the UID in the precondition (another) does not match the UID in record (",
     );
   });
 

@@ -2,7 +2,7 @@
  * Deletes an object. The object is either removed immediately or marked for deletion. A marked
  * object is removed once it has no finalizers and its grace period has ended.
  */
-import { type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
+import { conflict, type KubeObject, type ObjectKey } from "@sagong/api";
 import { equalTrees, increment } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
@@ -179,14 +179,16 @@ function checkPreconditions(
   expected: DeleteOptions,
 ): void {
   const { name = "" } = metadata;
-  for (const [field, what] of PRECONDITIONS) {
+  for (const [field, what, cause] of PRECONDITIONS) {
     const [wanted, found] = [expected[field], metadata[field]];
-    if (wanted !== undefined && wanted !== found)
-      throw preconditionFailed(kind, name, { what, wanted, found });
+    if (wanted === undefined || wanted === found) continue;
+    const why = `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${found}). The object might have been ${cause}`;
+    // Kubernetes names the kind here, in place of the resource.
+    throw conflict({ group: kind.group, resource: kind.kind }, name, why);
   }
 }
 
 const PRECONDITIONS = [
-  ["uid", "UID"],
-  ["resourceVersion", "ResourceVersion"],
+  ["uid", "UID", "deleted and then recreated"],
+  ["resourceVersion", "ResourceVersion", "modified"],
 ] as const;

@@ -55,7 +55,7 @@ export class RunningServer {
    */
   async #createSample(sample) {
     const path = pathOf(sample);
-    const { status, answer } = await this.#send("POST", path, "application/json", sample.object);
+    const { status, answer } = await this.send("POST", path, "application/json", sample.object);
     if (status !== 201) throw new Error(`${path}: ${status} ${answer.message}`);
     let version = answer.metadata?.resourceVersion;
     for (;;) {
@@ -70,7 +70,7 @@ export class RunningServer {
   /** @param {Sample} sample */
   async #versionOf(sample) {
     const path = `${pathOf(sample)}/${sample.object.metadata.name}`;
-    const { answer } = await this.#send("GET", path);
+    const { answer } = await this.send("GET", path);
     return answer.metadata?.resourceVersion;
   }
 
@@ -107,28 +107,35 @@ export class RunningServer {
     const path = `${pathOf(sample)}${name}${way === "status" ? "/status" : ""}${QUERY}`;
     const isNew = way === "create" || method === "PATCH";
     const sent = isNew ? body : withResourceVersion(body, this.#made.get(sample));
-    const { status, answer } = await this.#send(method, path, contentType, sent);
+    const { status, answer } = await this.send(method, path, contentType, sent);
     return answerOf(status, answer);
   }
 
   /**
    * @param {string} method @param {string} path @param {string} [contentType] @param {unknown} [body]
-   * @returns {Promise<{ status: number, answer: Answer }>}
+   * @returns {Promise<{ status: number, answer: Answer, warnings: string[] }>}
    */
-  async #send(method, path, contentType, body) {
-    const stream = this.#session.request({
-      ...this.#headers,
-      ":method": method,
-      ":path": path,
-      accept: "application/json",
-      ...(contentType === undefined ? {} : { "content-type": contentType }),
-    });
+  async send(method, path, contentType, body) {
+    const stream = this.#session.request(
+      {
+        ...this.#headers,
+        ":method": method,
+        ":path": path,
+        accept: "application/json",
+        ...(contentType === undefined ? {} : { "content-type": contentType }),
+      },
+      { endStream: false },
+    ); // By default, a DELETE could have no body.
     stream.end(body === undefined ? undefined : JSON.stringify(body));
-    const [headers] = await once(stream, "response");
+    const [headers, , raw] = await once(stream, "response");
     const parts = [];
     for await (const part of stream) parts.push(part);
     const text = Buffer.concat(parts).toString() || "{}";
-    return { status: headers[":status"], answer: JSON.parse(text) };
+    /** @type {string[]} */
+    const warnings = raw.filter((_, i) => i % 2 === 1 && raw[i - 1] === "warning");
+    const isJson = headers["content-type"]?.startsWith("application/json");
+    const answer = isJson ? JSON.parse(text) : { message: text };
+    return { status: headers[":status"], answer, warnings };
   }
 
   close() {
