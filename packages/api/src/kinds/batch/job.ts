@@ -56,6 +56,18 @@ export const JOB: KindDefinition<Job> = {
 
 const MAX_INT32 = 2_147_483_647;
 
+/**
+ * Labels that a job has taken from its template. Their identity with the template's would not do,
+ * because a client in this process may send one object for both.
+ */
+const TAKEN_LABELS = new WeakSet<object>();
+
+function withTakenLabels(metadata: Job["metadata"], ofTemplate: object): Job["metadata"] {
+  const labels = { ...ofTemplate };
+  TAKEN_LABELS.add(labels);
+  return { ...metadata, labels };
+}
+
 function applyJobDefaults(job: Job): Job {
   const { spec, metadata } = job;
   if (!spec) return job;
@@ -65,7 +77,8 @@ function applyJobDefaults(job: Job): Job {
   const isUnlabelled = Object.keys(metadata.labels ?? {}).length === 0;
   return {
     ...job,
-    metadata: isUnlabelled && Object.keys(labels).length > 0 ? { ...metadata, labels } : metadata,
+    metadata:
+      isUnlabelled && Object.keys(labels).length > 0 ? withTakenLabels(metadata, labels) : metadata,
     spec: {
       parallelism: 1,
       ...(isSingle ? { completions: 1 } : {}),
@@ -100,7 +113,7 @@ function withSelector(job: Job): Job {
     metadata: { ...spec.template?.metadata, labels },
   };
   // A job without labels of its own shares those of its template, with the generated ones.
-  const isShared = metadata.labels === spec.template?.metadata?.labels;
+  const isShared = metadata.labels !== undefined && TAKEN_LABELS.has(metadata.labels);
   return {
     ...job,
     metadata: isShared ? { ...metadata, labels } : metadata,
