@@ -1,4 +1,6 @@
 /** `sagong kv` with a store member in this process. `kv-beside-etcdctl` compares its output with etcdctl. */
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { freePort } from "@sagong/base/testing";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
@@ -165,6 +167,18 @@ describe("sagong kv", () => {
     expect(await outcome).toBe(3);
     expect(err).toContain("Invalid command what (only support watch)\n");
     expect(err).toMatch(/Error: Error reading watch request line: EOF\n$/);
+  });
+
+  it("ends without a stack trace if it is interrupted between two attempts", async () => {
+    const port = await freePort();
+    const server = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
+    const limits = ["--dial-timeout=1m", "--command-timeout=1m"];
+    const get = start(["get", "a", ...limits], { env: { ETCDCTL_ENDPOINTS: `127.0.0.1:${port}` } });
+    await once(server, "connection");
+    await once(server, "connection");
+    get.stop();
+    expect(await get.outcome).toMatchObject({ code: 5, err: "Error: context canceled\n" });
+    server.close();
   });
 
   it("endpoint commands query each endpoint separately, and name the endpoints that fail", async () => {

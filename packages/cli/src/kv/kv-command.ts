@@ -109,6 +109,10 @@ function reportError(
     if (error.isPrinted) printError(io, `Error: ${error.message}`);
     return error.exitCode;
   }
+  // The client rejects with the signal's reason while it waits between two attempts.
+  if (io.signal.aborted && error === io.signal.reason) {
+    return reportError(new KvError(KV_EXIT.interrupted, "context canceled"), { io, cluster });
+  }
   if (!(error instanceof RpcError)) throw error;
   const hint = cluster && clusterHint(error.code, cluster);
   printError(io, `Error: ${errorMessage(error)}${hint === undefined ? "" : `\n${hint}`}`);
