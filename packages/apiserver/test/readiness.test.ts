@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
-import { seededRandom, silentLogger } from "@sagong/base";
+import { type Logger, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { StartApiServerOptions } from "../src/server/api-server-options.js";
@@ -22,9 +22,10 @@ const LOOPBACK = Object.values(networkInterfaces()).some((all) =>
   : "127.0.0.1";
 
 /** Starts a server, and returns a function that requests a path and returns the status. */
-async function start(options: Partial<StartApiServerOptions> = {}) {
+async function start(options: Partial<StartApiServerOptions> = {}, log: Partial<Logger> = {}) {
   const dir = mkdtempSync(join(tmpdir(), "sagong-ready-"));
   const store = await openOneMemberStore();
+  const logger: Logger = { ...silentLogger, with: () => logger, ...log };
   const server = await startApiServer(
     {
       storeChannels: [store.memoryChannel()],
@@ -35,7 +36,7 @@ async function start(options: Partial<StartApiServerOptions> = {}) {
       version: "0.0.0",
       ...options,
     },
-    { clock: realClock(), random: seededRandom(1), logger: silentLogger },
+    { clock: realClock(), random: seededRandom(1), logger },
   );
   onTestFinished(async () => {
     await server.close();
@@ -71,14 +72,16 @@ it("a ready API server has created the initial namespaces", async () => {
 }, 120_000);
 
 it.each([
-  [undefined, 401],
-  [true, 200],
+  [undefined, 200, true],
+  [false, 401, false],
 ])(
-  "with AlwaysAllow and anonymous: %s, a request without a user gets %i",
-  async (anonymous, code) => {
+  "with AlwaysAllow and anonymous: %s, a request without a user gets %i, and the log warns: %s",
+  async (anonymous, code, isWarned) => {
+    const warn = vi.fn<(message: string) => void>();
     const authorization = [{ type: "RBAC" }, { type: "AlwaysAllow" }] as const;
-    const statusOf = await start({ authorization, authentication: { anonymous } });
+    const statusOf = await start({ authorization, authentication: { anonymous } }, { warn });
     expect(await statusOf("/api", {})).toBe(code);
+    expect(warn.mock.calls.some(([message]) => message.includes("AlwaysAllow"))).toBe(isWarned);
   },
   120_000,
 );

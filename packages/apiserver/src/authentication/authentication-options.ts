@@ -7,7 +7,7 @@ import type { WebhookTokensOptions } from "./webhook-tokens.js";
 export interface AuthenticationOptions {
   /** Audiences that tokens for the API must have. Default: the issuers of service account tokens. */
   readonly apiAudiences?: readonly string[] | undefined;
-  /** Whether requests without credentials are treated as an anonymous user. Default: true, except with AlwaysAllow. */
+  /** Whether requests without credentials are treated as an anonymous user. Default: true. */
   readonly anonymous?: boolean | undefined;
   /** Whether to accept bootstrap tokens, which machines use to join. Default: true. */
   readonly bootstrapTokens?: boolean | undefined;

@@ -34,8 +34,6 @@ export interface AuthenticationDependencies {
   /** Folder with the cluster's CA and token key. */
   readonly pkiDir: string;
   readonly clusterCa: string;
-  /** Whether an authorizer allows every request. Anonymous requests are then refused by default. */
-  readonly isAllAllowed?: boolean | undefined;
 }
 
 export interface Authentication {
@@ -82,7 +80,7 @@ export async function openAuthentication(
     );
     return {
       tokens: new TokenAuthenticators(providers),
-      anonymous: anonymousOf(options, jwt?.anonymous, !dependencies.isAllAllowed),
+      anonymous: anonymousOf(options, jwt?.anonymous),
     };
   };
   let configured = openConfigured();
@@ -127,13 +125,12 @@ export async function openAuthentication(
 function anonymousOf(
   { anonymous }: AuthenticationOptions,
   configured: AnonymousSettings | undefined,
-  isEnabledByDefault: boolean,
 ): AnonymousAuthenticator | undefined {
   if (configured && anonymous !== undefined)
     throw new AuthenticationOptionsError(
       "anonymous: Forbidden: --anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file",
     );
-  const { enabled, conditions = [] } = configured ?? { enabled: anonymous ?? isEnabledByDefault };
+  const { enabled, conditions = [] } = configured ?? { enabled: anonymous ?? true };
   const paths = conditions.map(({ path }) => path);
   return enabled ? new AnonymousAuthenticator(paths.length > 0 ? paths : undefined) : undefined;
 }

@@ -65,6 +65,11 @@ export async function startApiServer(
   }
 }
 
+/** kube-apiserver turns anonymous requests off instead. Released versions accept them, and machines need them to join. */
+const ANONYMOUS_HAS_ALL_RIGHTS =
+  "with the authorizer AlwaysAllow, anonymous requests have every right: refuse them with " +
+  "--anonymous-auth=false, or limit them in --authentication-config";
+
 async function openApiServer(
   options: StartApiServerOptions,
   dependencies: PartDependencies,
@@ -82,10 +87,10 @@ async function openApiServer(
   const base = { ...dependencies, ...network, ...storage, nodeClient, workers };
   const { registry, webhooks, access } = await openRegistry(options, base);
   const local = { ...base, registry, client: new InProcessClient({ ...base, registry }) };
-  const isAllAllowed = options.authorization?.some(({ type }) => type === "AlwaysAllow");
-  const authenticating = { ...local, pkiDir, clusterCa: pki.ca, isAllAllowed };
-  const authentication = await openAuthentication(methods, authenticating);
+  const authentication = await openAuthentication(methods, { ...local, pkiDir, clusterCa: pki.ca });
   opened.add(() => authentication.close());
+  const isAllAllowed = options.authorization?.some(({ type }) => type === "AlwaysAllow");
+  if (isAllAllowed && methods.anonymous === undefined) logger.warn(ANONYMOUS_HAS_ALL_RIGHTS);
   const identityHeaders = methods.requestHeader;
   const aggregation = openAggregation({ ...local, proxyClient, identityHeaders });
   opened.add(() => aggregation.apis.close());
