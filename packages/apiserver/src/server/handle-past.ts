@@ -27,6 +27,7 @@ import { buildAttributes } from "./authorize.js";
 import { handleUsageRequest } from "./handle-usage.js";
 import { encodeHistoryResponse, historyQuery } from "./history-answer.js";
 import { sendBodyParts, sendText } from "./http-exchange.js";
+import { withUnsetFields } from "./object-encoder.js";
 import { sendPastPodLog } from "./past-pod-log.js";
 import type { HistoryRequest } from "./past-url.js";
 import {
@@ -187,8 +188,10 @@ async function sendChanges(call: ResourceCall, past: HistoryReader, since: numbe
   const objects = new Map(
     items.map((stored) => [stored.version, fromStored(kind, withResourceVersion(stored).object)]),
   );
-  const objectOf = (stored: StorageEntry | undefined): KubeObject | undefined =>
-    stored && objects.get(stored.version);
+  const objectOf = (stored: StorageEntry | undefined): KubeObject | undefined => {
+    const object = stored && objects.get(stored.version);
+    return object && withUnsetFields(object, kind.unsetJsonFields);
+  };
   const parts = await encodeHistoryResponse(history, query, {
     objectOf,
     pause: call.server.registry.pause,

@@ -183,9 +183,8 @@ export class ObjectEncoder {
       const packed = isWholeJson && !unset && answered.readPackedJson?.();
       if (packed) return packed;
       const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = answered.object;
-      const body: Record<string, unknown> = this.#isPartial ? { metadata } : { metadata, ...rest };
-      for (const name in unset) body[name] ??= unset[name];
-      return media.body(type, body);
+      const body = this.#isPartial ? { metadata } : { metadata, ...rest };
+      return media.body(type, withUnsetFields(body, unset));
     });
   }
 
@@ -282,4 +281,15 @@ function* flattenEvents(events: Iterable<Parts>): Iterable<Uint8Array> {
 
 function* mapLazily<T, U>(items: readonly T[], map: (item: T) => U): Iterable<U> {
   for (const item of items) yield map(item);
+}
+
+/** Adds the fields that Go's JSON has even when they are not set. */
+export function withUnsetFields<T extends object>(
+  object: T,
+  unset: KindDefinition["unsetJsonFields"],
+): T {
+  if (!unset) return object;
+  const set: ReadonlyMap<string, unknown> = new Map(Object.entries(object));
+  const fields = Object.entries(unset).map(([name, value]) => [name, set.get(name) ?? value]);
+  return { ...object, ...Object.fromEntries(fields) };
 }
