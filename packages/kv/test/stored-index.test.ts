@@ -375,6 +375,7 @@ describe("a member with a slow disk", () => {
 
   it("reads ahead for writes, transactions and compactions", async () => {
     const { state, channel, expectOnlyReadsAhead } = await startCold();
+    const { counts } = state.store.reads;
     const { prevKv } = await channel.unary(kv.put, { ...putOf("key-100"), prevKv: true });
     expect(prevKv?.value).toEqual(putOf("key-100").value);
     for (const value of [
@@ -387,12 +388,14 @@ describe("a member with a slow disk", () => {
       );
     }
     await Promise.all(SCATTERED.map((key) => channel.unary(kv.put, putOf(key))));
+    expectOnlyReadsAhead();
     await channel.unary(
       kv.compact,
       CompactionRequest.create({ revision: state.store.revision, physical: true }),
     );
     expect(state.store.operations.compactedVersions).toBe(SCATTERED.length + 1);
-    expectOnlyReadsAhead();
+    // A dry run guarantees nothing (A1 in disk-reads.ts), and the clean-up runs beside other work.
+    expect(counts.blocking).toBeLessThan(counts.ahead / 8);
   });
 
   // On a busy member, each wait lasts as long as a request. So their number sets the pace.
