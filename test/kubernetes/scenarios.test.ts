@@ -28,8 +28,8 @@ const UNLIMITED =
   "kubectl get events --all-namespaces --field-selector=reason=LimitsNotEnforced --output=name";
 const NO_GROUPS = "this machine lets us make no control groups";
 const NO_NAMES = "pods ask the cluster's DNS where the node is root's";
-/** This warning depends on the machine. packages/cli/test/objects.long.test.ts checks it. */
-const NO_CONTAINER = /^Warning: \S+ gets no container on .*\n/gm;
+/** These lines of `apply` and `why` depend on the machine. Other tests check them. */
+const NO_CONTAINER = /^(?:Warning: \S+ gets no container on| *pod\/\S+ has no container:) .*\n/gm;
 const CLIENTS = [
   "kubectl-1.31",
   "kubectl-1.32",
