@@ -2,7 +2,7 @@
 /**
  * `npm run verify -- replace-etcd`: three members of etcd under a real kube-apiserver are stopped
  * while clients write, and ours start on their folders. Each round ends with the way back to etcd.
- * It follows docs/store/replace-etcd.md.
+ * The steps are those of docs/store/replace-etcd.md.
  */
 import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
