@@ -10,6 +10,7 @@ import {
   CONNECT_OPTIONS,
   exitWithNpm,
   type ParentChannel,
+  PLATFORM,
 } from "@sagong/base/real";
 import {
   type Command,
@@ -76,7 +77,7 @@ if (io.isErrTerminal) {
   process.on("uncaughtException", crash).on("exit", () => io.statusLine?.erase());
 }
 const load = COMMANDS.get(name);
-const obstacle = unsupportedPlatformError(name, process.platform, args);
+const obstacle = unsupportedPlatformError(name, PLATFORM, args);
 if (obstacle !== undefined) {
   printError(io, `sagong ${name}: ${obstacle}`);
   process.exitCode = EXIT_FAILURE;

@@ -1,3 +1,4 @@
+import { IS_LINUX } from "@sagong/base/real";
 import {
   missingForImages,
   podsReachServices,
@@ -16,7 +17,7 @@ export function serviceDnsProblem(dataDir: string): string | undefined {
   const network = recordedNetwork(dataDir);
   if (recordedMembers(dataDir) === undefined || network?.kind === "pods") return undefined;
   const cause = "they share this machine's network";
-  if (process.platform !== "linux") return `${cause}, and names need Linux`;
+  if (!IS_LINUX) return `${cause}, and names need Linux`;
   const hasOwnFiles =
     process.getuid?.() === 0 || missingForImages({ isSingle: false }) === undefined;
   const hasDns =

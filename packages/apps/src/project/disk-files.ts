@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
+import { IS_LINUX } from "@sagong/base/real";
 import { CREDENTIAL_FOLDERS } from "@sagong/base/terminal";
 import { decodeManifest, ObjectError } from "@sagong/client/objects";
 import { ImportError, parseSourceDocuments, type SourceFiles } from "@sagong/compose";
@@ -44,7 +45,7 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
       if (!found) return undefined;
       return found.isFile() ? "file" : found.isDirectory() ? "folder" : "other";
     },
-    accessOf: (path) => (process.platform === "linux" ? statSync(path) : undefined),
+    accessOf: (path) => (IS_LINUX ? statSync(path) : undefined),
     // A mounted project folder must not bring private keys into a ConfigMap.
     namesIn: (folder) =>
       readdirSync(folder)

@@ -1,6 +1,7 @@
 /** Version and platform of this program, in the form of Kubernetes' `/version`. */
 import { KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "../versions.js";
 import type { MetricsRegistry } from "../metrics.js";
+import { PLATFORM } from "./platform/platform.js";
 import { architectureName } from "./processor-name.js";
 
 export interface BuildInfo {
@@ -27,7 +28,7 @@ export function buildInfo(version: string = SAGONG_VERSION): BuildInfo {
     buildDate: "1970-01-01T00:00:00Z",
     goVersion: `node ${process.version}`,
     compiler: "tsc",
-    platform: `${process.platform}/${architectureName()}`,
+    platform: `${PLATFORM}/${architectureName()}`,
   };
 }
 

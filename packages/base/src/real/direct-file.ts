@@ -20,6 +20,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import { assert } from "../assert.js";
 import { hasCode } from "../error-code.js";
 import { alignedZeros, returnChunk, borrowChunk } from "./aligned-memory.js";
+import { IS_LINUX } from "./platform/platform.js";
 import { writeAll } from "./write-all.js";
 
 /** The block size that all usual disks and file systems accept. Most accept 512, too. */
@@ -55,7 +56,7 @@ export class DirectFile {
   /** Opens an existing file. Returns undefined if the system does not support direct writes. */
   static async open(path: string, options: DirectFileOptions): Promise<DirectFile | undefined> {
     const { O_DIRECT, O_DSYNC, O_RDWR } = constants;
-    if (process.platform !== "linux") return undefined;
+    if (!IS_LINUX) return undefined;
     try {
       const handle = await open(path, O_RDWR | O_DIRECT | (options.isDurable ? O_DSYNC : 0));
       return new DirectFile(handle, options);

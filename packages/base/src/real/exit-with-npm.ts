@@ -4,7 +4,7 @@
  * whether its parents are still running.
  */
 import { execFileSync } from "node:child_process";
-import { signalProcess } from "./process-identity.js";
+import { signalProcess } from "./platform/process-identity.js";
 
 const LOOK_MS = 500;
 

@@ -11,12 +11,13 @@ export { installCommand } from "./install-command.js";
 export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.js";
 export { exitWithNpm } from "./exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
-export { makeFolders, syncFolder } from "./folders.js";
+export { IS_LINUX, IS_MACOS, IS_WINDOWS, PLATFORM } from "./platform/platform.js";
+export { makeFolders, syncFolder } from "./platform/folders.js";
 export { type MountEntry, mountsBelow, parseMountTable, readMountInfo } from "./mount-table.js";
 export { checkNoMounts, REMOVE_TREE_SHELL, removeTree, removeTreeSync } from "./remove-tree.js";
 export { readStream } from "./read-stream.js";
 export { waitForDrain } from "./wait-for-drain.js";
-export { replaceFile, replaceFileDurably } from "./replace-file.js";
+export { replaceFile, replaceFileDurably } from "./platform/replace-file.js";
 export { DirectFile } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";
 export { SocketWriter } from "./socket-writer.js";
@@ -30,7 +31,7 @@ export {
   isSameProcess,
   type ProcessIdentity,
   signalProcess,
-} from "./process-identity.js";
+} from "./platform/process-identity.js";
 export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./process-metrics.js";
 // Requests to other machines
 export { CONNECT_OPTIONS, KEEP_ALIVE_OPTIONS } from "./outgoing/connect-options.js";

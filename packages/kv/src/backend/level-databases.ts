@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { link, mkdir, open, readdir, readFile, rename, rm, stat, truncate } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { IS_LINUX } from "@sagong/base/real";
 import type * as Library from "classic-level";
 import { BackendError } from "./backend-error.js";
 import type {
@@ -42,7 +43,7 @@ export const levelDatabases: Databases = {
   syncContents,
   syncNames: (dir) => syncPath(dirname(dir)),
   files: nodeDatabaseFiles,
-  deviceReads: () => (process.platform === "linux" ? process.resourceUsage().fsRead : undefined),
+  deviceReads: () => (IS_LINUX ? process.resourceUsage().fsRead : undefined),
 };
 
 async function openDatabase(

@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { IS_LINUX } from "@sagong/base/real";
 import { readElf } from "./read-elf.js";
 
 /** glibc and GCC's runtime. Even a minimal Debian installation has these libraries. */
@@ -46,7 +47,7 @@ export function inspectNode(given: string, licence?: string): ArchiveNode {
     throw refusal(`it needs ${lacking.join(", ")}, which a bare machine lacks; ${ADVICE}`);
   }
   const prefix = join(path, "../..");
-  const runsHere = process.platform === "linux" && arch === process.arch;
+  const runsHere = IS_LINUX && arch === process.arch;
   const version = runsHere ? readVersion(path) : versionInHeader(prefix);
   if (version === undefined) throw refusal(`its version is unknown; ${ADVICE}`);
   if (Number.parseInt(version, 10) < NODE_MAJOR_MIN)

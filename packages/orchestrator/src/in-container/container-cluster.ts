@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { replaceFile } from "@sagong/base/real";
+import { IS_LINUX, replaceFile } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { renewKubeconfig } from "@sagong/client/pki";
 import { isPortFree } from "../layout/check-ports.js";
@@ -135,7 +135,7 @@ export class ContainerCluster {
       workingDir,
       folders: sharedFolders(wanted),
       // On other platforms than Linux, the engine runs in a virtual machine.
-      hasModules: process.platform !== "linux" || existsSync("/lib/modules"),
+      hasModules: !IS_LINUX || existsSync("/lib/modules"),
       env: io.env,
     });
     await engine.tryRun(["rm", name]); // Left by a restart of the machine. One that runs is refused.

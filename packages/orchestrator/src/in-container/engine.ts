@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
 import { hasCode } from "@sagong/base";
+import { IS_WINDOWS } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { ClusterError } from "../layout/options.js";
 import type { EngineName } from "./container-record.js";
@@ -50,7 +51,7 @@ export class Engine {
   ): Promise<EngineOutcome> {
     // A separate process group does not receive the terminal's Ctrl-C. On Windows, this option
     // would open a window.
-    const detached = process.platform !== "win32";
+    const detached = !IS_WINDOWS;
     const child = spawn(this.name, args, { env: this.#env, signal, detached });
     const texts = { out: "", err: "" };
     for (const [name, stream] of [

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { checkNoMounts, removeTreeSync } from "@sagong/base/real";
+import { checkNoMounts, IS_LINUX, removeTreeSync } from "@sagong/base/real";
 import { unshareCommand } from "@sagong/node/runtime";
 
 /**
@@ -11,7 +11,7 @@ export function removeFolder(folder: string): void {
   try {
     removeTreeSync(folder);
   } catch (error) {
-    if (process.platform !== "linux" || process.getuid?.() === 0) throw error;
+    if (!IS_LINUX || process.getuid?.() === 0) throw error;
     checkNoMounts(folder);
     const [program, ...words] = [...unshareCommand(), "rm", "-rf", "--", folder];
     if (spawnSync(program, words, { stdio: "ignore" }).status !== 0) throw error;

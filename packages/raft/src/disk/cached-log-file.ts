@@ -1,7 +1,7 @@
 /** A log file that is written through the kernel's page cache. */
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
-import { writeAll } from "@sagong/base/real";
+import { IS_LINUX, writeAll } from "@sagong/base/real";
 import type { LogFile } from "../storage/log-files.js";
 
 /**
@@ -9,7 +9,7 @@ import type { LogFile } from "../storage/log-files.js";
  * task instead of two. On other systems the flag may guarantee less than a sync, so the sync is
  * called explicitly.
  */
-const DSYNC = process.platform === "linux" ? constants.O_DSYNC : 0;
+const DSYNC = IS_LINUX ? constants.O_DSYNC : 0;
 /** Zeros are written in blocks of this size. */
 const ZEROS = new Uint8Array(256 * 1024);
 

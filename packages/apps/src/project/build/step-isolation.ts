@@ -1,5 +1,6 @@
 /** Chooses how buildah and podman isolate the RUN steps of a Dockerfile. */
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { IS_LINUX } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 
 const TUN = "/dev/net/tun";
@@ -47,7 +48,7 @@ export function sharedNetworkNotice(
 }
 
 function isRootlessWithoutTun(): boolean {
-  if (process.platform !== "linux" || process.getuid?.() === 0) return false;
+  if (!IS_LINUX || process.getuid?.() === 0) return false;
   try {
     accessSync(TUN, constants.R_OK | constants.W_OK);
     return false;

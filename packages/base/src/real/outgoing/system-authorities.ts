@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as tls from "node:tls";
+import { IS_LINUX } from "../platform/platform.js";
 import type { Environment } from "./proxy-choice.js";
 
 /** Files in which Linux distributions collect all trusted certificates. */
@@ -35,7 +36,7 @@ export function readAuthorities(env: Environment): readonly string[] {
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: folders } = env;
   const texts = (file ? [file] : BUNDLES).map(readText).filter((text) => text !== "");
   const inFolders = (folders?.split(":") ?? []).flatMap(certificateFiles).map(readText);
-  const ofSystem = process.platform === "linux" ? [] : (getCACertificates?.("system") ?? []);
+  const ofSystem = IS_LINUX ? [] : (getCACertificates?.("system") ?? []);
   const all = [...tls.rootCertificates, ...texts.slice(0, 1), ...inFolders, ...ofSystem];
   return [...new Set(all.flatMap((text) => text.match(CERTIFICATE) ?? []))];
 }

@@ -2,6 +2,7 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync, statfsSync } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasCode } from "../../error-code.js";
+import { IS_LINUX } from "../platform/platform.js";
 
 /** statfs(2). A tmpfs has no disk, only the page cache. */
 const TMPFS_MAGIC = 0x01021994;
@@ -19,7 +20,7 @@ export function supportsDirectIo(): boolean {
 }
 
 function isOnDisk(folder: string): boolean {
-  return process.platform === "linux" && statfsSync(folder).type !== TMPFS_MAGIC;
+  return IS_LINUX && statfsSync(folder).type !== TMPFS_MAGIC;
 }
 
 function acceptsDirectWrites(folder: string): boolean {

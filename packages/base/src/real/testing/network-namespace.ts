@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
+import { IS_LINUX } from "../platform/platform.js";
 
 const execute = promisify(execFile);
 
@@ -31,7 +32,7 @@ export function canCreateNetworkNamespaces(): boolean {
 }
 
 function missingForNetworks(): string | undefined {
-  if (process.platform !== "linux") return "Linux";
+  if (!IS_LINUX) return "Linux";
   if (process.getuid?.() !== 0) return "root";
   for (const [program, source] of Object.entries(PROGRAMS)) {
     if (spawnSync("sh", ["-c", `command -v ${program}`]).status !== 0)

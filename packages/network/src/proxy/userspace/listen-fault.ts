@@ -3,6 +3,7 @@
  */
 import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, hasCode } from "@sagong/base";
+import { PLATFORM } from "@sagong/base/real";
 import type { ListenAddress } from "./listen-places.js";
 
 const PRIVILEGED_PORTS = 1_024;
@@ -12,7 +13,7 @@ const HTTP_PORT = 80;
 export function describeListenError(
   { protocol, address, port, family, kind }: ListenAddress,
   error: unknown,
-  platform: NodeJS.Platform = process.platform,
+  platform: NodeJS.Platform = PLATFORM,
 ): string {
   const place = `${family === "IPv6" ? `[${address}]` : address}:${port}/${protocol}`;
   const start = `Cannot listen on ${place}: `;

@@ -4,6 +4,7 @@
  * same port as its pods, the proxy therefore waits until the pods listen. A pod that listens on all
  * addresses also answers at the service's address, so the proxy does not listen there.
  */
+import { IS_LINUX } from "@sagong/base/real";
 import { readConnections, readSockets } from "../sockets/read-sockets.js";
 import { findAcceptingSockets, type ListeningSocket } from "../sockets/socket-table.js";
 import type { ServiceRule } from "../service-rule.js";
@@ -40,7 +41,7 @@ export class SocketSnapshot {
   ): Promise<PodClaim> {
     const there = this.#pods.get(`${protocol} ${port}`);
     const rivals = podEndpointsOf(rule).filter(({ address }) => there?.has(address));
-    if (rivals.length === 0 || process.platform !== "linux") return "none";
+    if (rivals.length === 0 || !IS_LINUX) return "none";
     const sockets = await this.#sockets(protocol);
     const listening = rivals.flatMap(({ address }) =>
       findAcceptingSockets(sockets, { address, port }),

@@ -8,7 +8,7 @@
 import { existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { timeText } from "@sagong/api/meta";
-import { removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
+import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
 import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
@@ -44,8 +44,7 @@ export async function stageRestore(
     if (!(part === "dump" ? stats?.isFile() : stats?.isDirectory()))
       throw new Error(`the backup ${snapshot} in ${repository.address} has no ${part}`);
     renameSync(join(download, entry), join(download, "ready", part));
-    if (process.platform === "linux")
-      await runTool("sync", ["--file-system", download], "", SYNC_TIMEOUT_MS);
+    if (IS_LINUX) await runTool("sync", ["--file-system", download], "", SYNC_TIMEOUT_MS);
     renameSync(join(download, "ready"), staged);
     return { path: staged };
   } finally {

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { mountsBelow, removeTreeSync } from "@sagong/base/real";
+import { IS_LINUX, mountsBelow, removeTreeSync } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import { readOwnCapabilities } from "./proc-files.js";
 
@@ -20,7 +20,7 @@ export interface MountRequest {
 }
 
 export function mayMount(): boolean {
-  return process.platform === "linux" && (readOwnCapabilities("CapEff") & CAP_SYS_ADMIN) !== 0n;
+  return IS_LINUX && (readOwnCapabilities("CapEff") & CAP_SYS_ADMIN) !== 0n;
 }
 
 /** Rejects with the error of mount(8). */

@@ -12,7 +12,7 @@ import { lstat, readdir, rm } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { hasCode } from "@sagong/base";
-import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
+import { identifyProcess, IS_LINUX, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
 import { ifExists } from "../../if-exists.js";
 
 export interface FileOwner {
@@ -45,7 +45,7 @@ export class FileOwners {
 
   async open(): Promise<FileOwner> {
     const id = `${process.pid}.${randomInt(RANDOM_MAX)}`;
-    const closeSocket = process.platform === "linux" ? await this.#listen(id) : undefined;
+    const closeSocket = IS_LINUX ? await this.#listen(id) : undefined;
     ownIds.add(id);
     return {
       id,
@@ -99,7 +99,7 @@ export class FileOwners {
 
   /** Whether the owner listens. Undefined if it has no socket. */
   async #probe(id: string): Promise<boolean | undefined> {
-    if (process.platform !== "linux") return undefined;
+    if (!IS_LINUX) return undefined;
     const folder = openSync(this.#dir, "r");
     const socket = connect(socketPath(folder, id));
     try {

@@ -6,6 +6,7 @@ import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { FileKeySelector } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
+import { IS_LINUX } from "@sagong/base/real";
 import { configError } from "../../runtime/runtime.js";
 import { findEnvFileValue } from "../parse-env-file.js";
 import { volumeDir } from "./prepare-volumes.js";
@@ -35,7 +36,7 @@ export function readEnvFileValue(
 
 function readInsideVolume(root: string, path: string): string {
   // Other systems have no /proc, and their pods can read the machine's files anyway.
-  if (process.platform !== "linux") return readSmallFile(path);
+  if (!IS_LINUX) return readSmallFile(path);
   const opened = openInsideVolume({ root, path });
   try {
     return readSmallFile(`/proc/self/fd/${opened}`);

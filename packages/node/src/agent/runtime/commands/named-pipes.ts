@@ -7,7 +7,7 @@ import { chownSync, closeSync, constants, mkdtempSync, openSync } from "node:fs"
 import { Socket } from "node:net";
 import { promisify } from "node:util";
 import type { Clock, Timer } from "@sagong/base";
-import { removeTreeSync } from "@sagong/base/real";
+import { IS_LINUX, removeTreeSync } from "@sagong/base/real";
 import type { ProcessUser } from "../model/container-state.js";
 
 const makeFifos = promisify(execFile);
@@ -64,7 +64,7 @@ export function sendEofToLateReaders(
     closeSync(openSync(`/dev/fd/${fd}`, constants.O_WRONLY | constants.O_NONBLOCK));
     timer = clock.schedule(LATE_READER_MS, openAndCloseWriter);
   };
-  if (process.platform === "linux") stream.once("close", openAndCloseWriter);
+  if (IS_LINUX) stream.once("close", openAndCloseWriter);
   void exited.then(() => {
     hasExited = true;
     timer?.cancel();

@@ -6,6 +6,7 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { type Clock, delay, shellQuoted } from "@sagong/base";
+import { IS_LINUX } from "@sagong/base/real";
 import type { TerminalSize } from "../model/container-streams.js";
 import { childrenOf, readProcLink } from "../proc-files.js";
 
@@ -16,7 +17,7 @@ const POLL_MS = 10;
 
 /** macOS has another program named `script`, which needs a terminal itself. */
 export function supportsTerminals(): boolean {
-  return process.platform === "linux" && existsSync(SCRIPT);
+  return IS_LINUX && existsSync(SCRIPT);
 }
 
 export const NO_TERMINAL: string = `there is no terminal: this node has no ${SCRIPT} of util-linux`;

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
-import { parseMountTable, readIdMaps, readMountInfo } from "@sagong/base/real";
+import { IS_LINUX, parseMountTable, readIdMaps, readMountInfo } from "@sagong/base/real";
 import { usesCgroupV2, isCgroupMount } from "../cgroups/find-cgroups.js";
 import { canOverrideFiles } from "../process/view/own-files.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
@@ -10,7 +10,7 @@ import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.js";
 
 /** Returns the missing requirement and how to meet it. Undefined if nothing is missing. */
 export function whyOciUnavailable(): string | undefined {
-  if (process.platform !== "linux") return "it needs Linux";
+  if (!IS_LINUX) return "it needs Linux";
   if (process.getuid?.() !== 0 || !canOverrideFiles()) {
     return "it needs root, with the right to mount; other users need the separate processes that `sagong start` runs by default";
   }

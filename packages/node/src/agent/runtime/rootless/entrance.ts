@@ -10,7 +10,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { hasId, parseIdMap } from "@sagong/base/real";
+import { hasId, IS_LINUX, parseIdMap } from "@sagong/base/real";
 import { canMakeGroups, usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { HOST_USER } from "../host-user.js";
 import { findMissingHostRequirement, overlayProbeCommand } from "../oci/requirements.js";
@@ -32,7 +32,7 @@ const NO_USER_OVERLAY = `${NO_NAMESPACES}, and overlayfs (modprobe overlay)`;
 
 /** Returns why this user cannot run images in a user namespace, or undefined if the user can. */
 export function whyUserNamespaceUnavailable(): string | undefined {
-  if (process.platform !== "linux") return "it needs Linux";
+  if (!IS_LINUX) return "it needs Linux";
   const missing = [UNSHARE, NSENTER].find((path) => !existsSync(path));
   if (missing !== undefined) return `it needs root, or ${missing} (Debian: util-linux)`;
   const obstacle = findMissingHostRequirement();

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Duplex } from "node:stream";
 import { delay } from "@sagong/base";
-import { realClock, removeTreeSync } from "@sagong/base/real";
+import { IS_LINUX, realClock, removeTreeSync } from "@sagong/base/real";
 import type { CgroupFacts } from "../../cgroups/find-cgroups.js";
 import type { StreamDialler } from "../streaming-client.js";
 import { TEST_IMAGE, writeTestImages } from "./test-images.js";
@@ -55,7 +55,7 @@ export function findMissingContainerdRequirements(env: NodeJS.ProcessEnv): strin
 }
 
 function findMissingRequirement(): string | undefined {
-  if (process.platform !== "linux") return "Linux";
+  if (!IS_LINUX) return "Linux";
   if (process.getuid?.() !== 0) return "root";
   for (const [program, source] of Object.entries(PROGRAMS)) {
     if (spawnSync("sh", ["-c", `command -v ${program}`]).status !== 0) return source;

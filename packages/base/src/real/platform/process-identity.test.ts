@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { identifyProcess, isSameProcess, signalProcess } from "./process-identity.js";
+import { signalProcess } from "./process-identity.js";
 
 describe("signalProcess()", () => {
   afterEach(() => vi.restoreAllMocks());
@@ -24,25 +24,29 @@ describe("signalProcess()", () => {
 });
 
 describe("isSameProcess() on a system without /proc", () => {
-  const { platform, pid } = process;
-  beforeEach(() => {
-    Object.defineProperty(process, "platform", { value: "darwin" });
+  const { pid } = process;
+  let macos: typeof import("./process-identity.js");
+  beforeEach(async () => {
+    vi.resetModules();
+    vi.doMock("./platform.js", () => ({ IS_LINUX: false, IS_MACOS: true, IS_WINDOWS: false }));
+    macos = await import("./process-identity.js");
     vi.stubEnv("TZ", "KST-9");
   });
   afterEach(() => {
-    Object.defineProperty(process, "platform", { value: platform });
+    vi.doUnmock("./platform.js");
+    vi.resetModules();
     vi.unstubAllEnvs();
   });
 
   it("recognizes a process after the time zone has changed", () => {
-    const { startTime = "" } = identifyProcess(pid) ?? {};
+    const { startTime = "" } = macos.identifyProcess(pid) ?? {};
     vi.stubEnv("TZ", "EST5");
-    expect(isSameProcess({ pid, startTime })).toBe(true);
-    expect(isSameProcess({ pid, startTime: "Thu Jan  1 00:00:00 1970" })).toBe(false);
+    expect(macos.isSameProcess({ pid, startTime })).toBe(true);
+    expect(macos.isSameProcess({ pid, startTime: "Thu Jan  1 00:00:00 1970" })).toBe(false);
   });
 
   it("recognizes a process that an older version has recorded in local time", () => {
     const said = execFileSync("ps", ["-o", "lstart=", "-p", String(pid)], { encoding: "utf8" });
-    expect(isSameProcess({ pid, startTime: said.trim() })).toBe(true);
+    expect(macos.isSameProcess({ pid, startTime: said.trim() })).toBe(true);
   });
 });

@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { hasCode } from "@sagong/base";
+import { IS_LINUX } from "./platform.js";
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -14,14 +15,14 @@ export interface ProcessIdentity {
 
 /** The identity of a running process; undefined if it does not exist or is a zombie. */
 export function identifyProcess(pid: number): ProcessIdentity | undefined {
-  return process.platform === "linux" ? identifyByProc(pid) : identifyByPs(pid, FIXED_FORMAT);
+  return IS_LINUX ? identifyByProc(pid) : identifyByPs(pid, FIXED_FORMAT);
 }
 
 export function isSameProcess({ pid, startTime }: ProcessIdentity): boolean {
   const found = identifyProcess(pid);
   if (!found || found.startTime === startTime) return found !== undefined;
   // Older versions stored the output of `ps` in the user's time zone and language.
-  return process.platform !== "linux" && identifyByPs(pid, {})?.startTime === startTime;
+  return !IS_LINUX && identifyByPs(pid, {})?.startTime === startTime;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { mkdir, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
+import { IS_WINDOWS } from "./platform.js";
 
 /**
  * Creates a folder and its missing parents. Each name is synced to its parent folder. Node's
@@ -23,9 +24,12 @@ export async function makeFolders(path: string): Promise<void> {
   await syncFolder(dirname(path));
 }
 
-/** Syncs a folder. Only then do new or removed names in it survive a crash. */
+/**
+ * Syncs a folder. Only then do new or removed names in it survive a crash. Windows flushes only
+ * handles with write access, so etcd's `OpenDir` asks for that access, too.
+ */
 export async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
+  const folder = await open(path, IS_WINDOWS ? "r+" : "r");
   try {
     await folder.sync();
   } finally {
