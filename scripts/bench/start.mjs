@@ -61,6 +61,11 @@ row("a second cluster beside it", ofObjects("secondMs"));
 row("both stopped", ofObjects("stopMs"));
 row("memory of the test's process", ofObjects("memoryBytes") / MEBIBYTE, "MiB");
 row("more for the second cluster", ofObjects("secondBytes") / MEBIBYTE, "MiB");
+const resets = JSON.parse(run(["--expose-gc", "scripts/bench/start/reset-cluster.mjs"]));
+row("reset() after 100 changed objects", resets.resetMs);
+row("the first reset()", resets.firstMs);
+for (const [at, bytes] of resets.memory.entries())
+  row(`live memory after ${(at + 1) * 100} resets`, bytes / MEBIBYTE, "MiB");
 const clusters = [
   {
     name: "startCluster()",

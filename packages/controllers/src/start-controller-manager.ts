@@ -24,6 +24,8 @@ export interface ControllerManagerOptions extends ControllerSettings {
    * becomes leader again immediately.
    */
   readonly identity: string;
+  /** Called when the last controller has started. */
+  readonly onStarted?: (() => void) | undefined;
 }
 
 /** Delay before the later controllers load their data, so that a new cluster's first pods start sooner. */
@@ -98,6 +100,7 @@ class ControllerSet implements PreparedComponent {
     this.#controllers.push(...later);
     await this.#context.waitForSync(signal);
     for (const controller of later) controller.start();
+    this.#options.onStarted?.();
   }
 
   /** Reads the served resources from the API server. Retries until it succeeds. */

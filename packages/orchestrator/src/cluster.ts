@@ -31,6 +31,7 @@ import {
   type UrlOptions,
 } from "./object-options.js";
 import type { OpenConsole } from "./open-console.js";
+import { type ClusterSnapshot, Snapshots } from "./reset/snapshots.js";
 import { type InProcessRun, runSingle } from "./run/run-in-process.js";
 import { createParentAliveCheck, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
@@ -78,6 +79,16 @@ export interface Cluster {
    */
   advanceTime(duration: Duration): Promise<void>;
   /**
+   * Remembers all objects and the keys of `store`, for `reset()`. Waits up to 3 seconds for the
+   * controllers to finish their work.
+   */
+  snapshot(): Promise<ClusterSnapshot>;
+  /**
+   * Returns all objects and keys to a snapshot, by default to the latest. Finalizers and webhooks
+   * hold nothing back, and watches continue. Later pods are killed. Files in volumes stay as they are.
+   */
+  reset(snapshot?: ClusterSnapshot): Promise<void>;
+  /**
    * Starts this cluster's web console, prints its URL and resolves with the URL. The URL can sign
    * in one browser, and expires after ten minutes. The console stops with the cluster.
    */
@@ -89,6 +100,8 @@ export interface Cluster {
 
 /** Timeout for diagnosing why a target is not ready. A busy machine answers slowly. */
 const DIAGNOSIS_MS = 1_200;
+/** Time for a pod of a snapshot to become ready again. */
+const RESTART_LIMIT_MS = 30_000;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -131,6 +144,7 @@ class OpenCluster implements Cluster {
   /** Only for test clusters: stops the cluster when the parent process exits. */
   readonly #parent: ParentWatch | undefined;
   readonly #start: Omit<WarningSchedule, "timeoutMs" | "look" | "say">;
+  readonly #snapshots: Snapshots;
   #reminder: StopReminder | undefined;
   /** Both clients are created on first use, because many tests need at most one of them. */
   #store: StoreClient | undefined;
@@ -149,6 +163,13 @@ class OpenCluster implements Cluster {
     this.#running = running;
     this.kubeconfig = location.layout.kubeconfig;
     this.etcdEndpoints = running.clientUrls;
+    this.#snapshots = new Snapshots({
+      ...running,
+      clock: start.clock,
+      withoutOwnControllers: (work) => this.#controllers?.whileStopped(work) ?? work(),
+      waitForPod: ({ namespace, name }) =>
+        this.ready(`${namespace}/pod/${name}`, { timeoutMs: RESTART_LIMIT_MS }),
+    });
     if (location.layout.isKept) return;
     this.#parent = new ParentWatch({
       clock: backgroundClock(),
@@ -207,6 +228,16 @@ class OpenCluster implements Cluster {
       throw new ClusterError("advanceTime(): expected a cluster of startCluster({ controllers })");
     }
     await this.#controllers.advanceTime(duration);
+  }
+
+  async snapshot(): Promise<ClusterSnapshot> {
+    this.#checkRunning();
+    return this.#snapshots.take();
+  }
+
+  async reset(snapshot?: ClusterSnapshot): Promise<void> {
+    this.#checkRunning();
+    await this.#snapshots.reset(snapshot);
   }
 
   async install(controllers: readonly Controller[]): Promise<void> {
@@ -268,6 +299,7 @@ class OpenCluster implements Cluster {
     this.#reminder?.close();
     const opened = await this.#console?.catch(() => undefined); // The caller that opened it gets the error.
     await opened?.close();
+    await this.#snapshots.settled();
     await this.#controllers?.close();
     await Promise.all([this.#client?.close(), this.#store?.close()]);
     await this.#running.close();

@@ -46,11 +46,13 @@ interface InstalledControllersParts {
 }
 
 export class InstalledControllers {
-  readonly #running: RunningControllers;
+  #running: RunningControllers;
+  readonly #start: () => RunningControllers;
   readonly #parts: InstalledControllersParts;
 
-  private constructor(running: RunningControllers, parts: InstalledControllersParts) {
-    this.#running = running;
+  private constructor(start: () => RunningControllers, parts: InstalledControllersParts) {
+    this.#running = start();
+    this.#start = start;
     this.#parts = parts;
   }
 
@@ -88,8 +90,9 @@ export class InstalledControllers {
     });
     const movable = new MovableClock(clock);
     const parts = { client, clock: movable, logger, random: seededRandom(randomSeed()) };
-    const running = startControllers(controllers, { identity: "test" }, parts);
-    return new InstalledControllers(running, {
+    const start = (): RunningControllers =>
+      startControllers(controllers, { identity: "test" }, parts);
+    return new InstalledControllers(start, {
       client,
       admin,
       clock,
@@ -115,6 +118,16 @@ export class InstalledControllers {
       leftMs -= this.#parts.movable.jump(leftMs);
       await delay(this.#parts.clock, 0);
       if (!running.isIdle()) await this.#waitUntilDone(pending, SETTLE_LIMIT_MS);
+    }
+  }
+
+  /** The controllers start again afterwards, without their timers and failures. Their clock stays. */
+  async whileStopped<T>(work: () => Promise<T>): Promise<T> {
+    await this.#running.close();
+    try {
+      return await work();
+    } finally {
+      this.#running = this.#start();
     }
   }
 

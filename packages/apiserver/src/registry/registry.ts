@@ -295,6 +295,18 @@ export class Registry {
       await this.#caches.get(folder)?.waitForVersion(version, REACH_LIMIT_MS);
   }
 
+  /** Waits until the started caches have every change that the store has now. */
+  async catchUp(): Promise<void> {
+    const version = await this.#dependencies.storage.currentVersion();
+    const caches = [...this.#caches.values()];
+    const waits = caches.map((cache) => cache.waitForVersion(version, REACH_LIMIT_MS));
+    const results = await Promise.allSettled(waits);
+    // A change may end a definition, which closes its cache.
+    const open = new Set(this.#caches.values());
+    for (const [at, result] of results.entries())
+      if (result.status === "rejected" && open.has(caches[at]!)) throw result.reason;
+  }
+
   /** The size of a stored object. Undefined if it is not cached. Starts no cache. */
   storedBytesOf(resource: Resource, key: ObjectKey): number | undefined {
     const kind = this.catalogue.find(resource);

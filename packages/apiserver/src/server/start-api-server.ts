@@ -16,6 +16,7 @@ import { TimeSliceScheduler } from "../limits/turns.js";
 import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
+import type { ConnectedStorage } from "./connect-storage.js";
 import { DEFAULT_LIMITS } from "./in-flight.js";
 import { Closers, type PartDependencies } from "./parts/closers.js";
 import { inProcessClients } from "./parts/in-process-clients.js";
@@ -42,6 +43,11 @@ export interface RunningApiServer {
    * and sends the requests, `sender` is that component.
    */
   inProcessClient(user?: User, sender?: User): ObjectClient;
+  /** The server's client of the store, and its objects there. Writes to them pass no admission. */
+  readonly store: ConnectedStorage["store"];
+  readonly storage: ConnectedStorage["storage"];
+  /** Resolves when the watch caches have every change that the store has now. */
+  catchUp(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -147,6 +153,9 @@ async function openApiServer(
     pki,
     bootstrapped: bootstrap.made,
     inProcessClient: (user, sender) => (user ? clients.clientFor(user, sender) : client),
+    store: storage.store,
+    storage: storage.storage,
+    catchUp: () => registry.catchUp(),
     close: () => opened.close(),
   };
 }

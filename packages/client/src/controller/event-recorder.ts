@@ -139,6 +139,11 @@ export class EventRecorder {
     if (admitted) this.#enqueue(admitted);
   }
 
+  /** Resolves when no event waits to be written, except for those that are throttled. */
+  flush(): Promise<void> {
+    return this.#tasks.settled();
+  }
+
   /** Resolves when every recorded event is written or dropped. Drops those that wait too long. */
   async close(): Promise<void> {
     if (!this.#isWriting) return;

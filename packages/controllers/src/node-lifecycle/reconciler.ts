@@ -28,6 +28,8 @@ import { ShortTimeouts, type TimedNode } from "./short-timeouts.js";
 import { type ObservedNode, registerZoneMetrics } from "./zone-metrics.js";
 
 export interface NodeLifecycleOptions {
+  /** Whether the nodes that exist at the start have had their event `RegisteredNode`. Default: false. */
+  readonly areNodesAnnounced?: boolean;
   readonly monitorMs: number;
   readonly graceMs: number;
   /** Rates at which unready nodes lose their pods. Default: the rates of Kubernetes. */
@@ -38,6 +40,7 @@ export interface NodeLifecycleOptions {
 
 /** Defaults of kube-controller-manager since 1.32. */
 export const NODE_LIFECYCLE_DEFAULTS: Required<NodeLifecycleOptions> = {
+  areNodesAnnounced: false,
   assumesHeartbeats: false,
   monitorMs: 5_000,
   graceMs: 50_000,
@@ -87,13 +90,15 @@ export class NodeLifecycleController implements Controller {
   start(): void {
     const { metrics } = this.#context;
     if (metrics) registerZoneMetrics(metrics, () => this.#observedNodes());
+    let isAnnounced = this.#options.areNodesAnnounced ?? false;
     this.#nodes.onChange((now, before) => {
       if (now) this.#queue.add(now.metadata.name);
-      if (now && !before) {
+      if (now && !before && !isAnnounced) {
         const { name } = now.metadata;
         this.#recordNodeEvent(now, "RegisteredNode", `Registered Node ${name} in Controller`);
       } else if (!now && before) this.#forget(before);
     });
+    isAnnounced = false; // The handler has seen the existing nodes.
     this.#monitor();
   }
 

@@ -13,7 +13,7 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Stored } from "@sagong/api";
+import { PODS, type Stored } from "@sagong/api";
 import type { PodCheckResult } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, MetricsRegistry, reportSlowWait, TaskGroup } from "@sagong/base";
@@ -43,6 +43,11 @@ export interface NodeAgent {
    * rejects.
    */
   checkPods(): Promise<PodCheckResult>;
+  /**
+   * Kills the pods whose objects are deleted by now, without their grace period. Resolves when they
+   * are removed, and their events are written.
+   */
+  killDeletedPods(): Promise<void>;
   /** Leaves containers running unless `shutdownGraceMs` is set. */
   close(): Promise<void>;
 }
@@ -159,6 +164,15 @@ class Agent implements NodeAgent {
 
   checkPods(): Promise<PodCheckResult> {
     return this.#podCheck.result({ isFresh: false });
+  }
+
+  async killDeletedPods(): Promise<void> {
+    const { assignedPods, events } = this.#parts;
+    const fieldSelector = `spec.nodeName=${this.#options.nodeName}`;
+    const { metadata } = await this.#dependencies.client.list(PODS, { fieldSelector, limit: 1 });
+    await assignedPods.waitForVersion(metadata.resourceVersion ?? "0");
+    await this.#pods?.killDeleted();
+    await events.flush();
   }
 
   renewCertificate(tls: AgentServerOptions["tls"]): void {

@@ -23,6 +23,7 @@ import {
 } from "@sagong/client/controller";
 import { openServiceAccountKey } from "@sagong/client/pki";
 import {
+  NODE_LIFECYCLE_DEFAULTS,
   NODE_MASK_SIZES,
   type NodeRangeSettings,
   startControllerManager,
@@ -48,6 +49,7 @@ import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
 import type { ProgressReporter } from "./progress.js";
 import { agentCertificate } from "./renew-cluster-certificates.js";
 import type { ClusterDependencies } from "./running-cluster.js";
+import type { LoopStart } from "./control-loops.js";
 import type { StartedMembers } from "./start-members.js";
 import { proxyHealthPortOf } from "../layout/ports.js";
 
@@ -67,8 +69,8 @@ export interface InProcessCluster extends ComponentContext {
   readonly api: RunningApiServer;
   readonly env: ClusterDependencies["env"];
   /**
-   * The started components, in start order. Each function in this file appends the components that
-   * it starts.
+   * The started components, in start order. The functions in this file append the components that
+   * they start, except for the control loops.
    */
   readonly parts: Closable[];
 }
@@ -200,44 +202,45 @@ export async function runMetricsServer(
 
 export function runScheduler(
   metrics: MetricsRegistry | undefined,
-  { layout, api, parts, ...around }: InProcessCluster,
-): void {
+  { layout, api, ...around }: InProcessCluster,
+): Closable {
   const { schedulerConfig: file } = layout;
   const settings = file === undefined ? undefined : loadSchedulerConfiguration(file);
   const client = api.inProcessClient(componentUser("system:kube-scheduler"));
   const identity = `scheduler-${layout.machine ?? 1}`;
-  parts.push(startScheduler({ identity, settings }, { ...around, client, metrics }));
+  return startScheduler({ identity, settings }, { ...around, client, metrics });
 }
 
 export function runControllers(
   metrics: MetricsRegistry | undefined,
-  { layout, api, parts, ...around }: InProcessCluster,
-): void {
+  { isRestart, onStarted }: LoopStart,
+  { layout, api, ...around }: InProcessCluster,
+): Closable {
   const manager = componentUser("system:kube-controller-manager");
   const { proxyMode, loadBalancerIps } = layout;
-  parts.push(
-    startControllerManager(
-      {
-        identity: `controller-manager-${layout.machine ?? 1}`,
-        rootCa: () => api.pki.ca,
-        signing: { authority: () => api.pki.authority },
-        openTokenKey: () => openServiceAccountKey(layout.pkiDir),
-        openNodeClient: async () => {
-          const subject = { commonName: "system:kube-controller-manager", organization: "" };
-          const pair = await api.pki.clientCertificate("controller-manager", subject);
-          return { ...pair, ca: api.pki.ca };
-        },
-        ordersCertificates: layout.isKept, // Temporary clusters have no ingress.
-        nodeRanges: nodeRanges(layout),
-        loadBalancerPool: proxyMode === "none" ? undefined : loadBalancerIps.split(","),
+  return startControllerManager(
+    {
+      onStarted,
+      nodeLifecycle: { ...NODE_LIFECYCLE_DEFAULTS, areNodesAnnounced: isRestart },
+      identity: `controller-manager-${layout.machine ?? 1}`,
+      rootCa: () => api.pki.ca,
+      signing: { authority: () => api.pki.authority },
+      openTokenKey: () => openServiceAccountKey(layout.pkiDir),
+      openNodeClient: async () => {
+        const subject = { commonName: "system:kube-controller-manager", organization: "" };
+        const pair = await api.pki.clientCertificate("controller-manager", subject);
+        return { ...pair, ca: api.pki.ca };
       },
-      {
-        ...around,
-        client: api.inProcessClient(manager),
-        clientFor: (name) => api.inProcessClient(controllerUser(name), manager),
-        metrics,
-      },
-    ),
+      ordersCertificates: layout.isKept, // Temporary clusters have no ingress.
+      nodeRanges: nodeRanges(layout),
+      loadBalancerPool: proxyMode === "none" ? undefined : loadBalancerIps.split(","),
+    },
+    {
+      ...around,
+      client: api.inProcessClient(manager),
+      clientFor: (name) => api.inProcessClient(controllerUser(name), manager),
+      metrics,
+    },
   );
 }
 

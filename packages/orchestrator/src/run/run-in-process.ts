@@ -5,6 +5,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { RunningApiServer } from "@sagong/apiserver";
 import { seededRandom } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
@@ -16,6 +17,7 @@ import { recordSuccessfulStart } from "../layout/cluster-record.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
 import { migrateMovedFolder } from "./adopt-folder.js";
+import { ControlLoops } from "./control-loops.js";
 import { endRemovedNodes } from "./end-removed-nodes.js";
 import {
   type Closable,
@@ -42,7 +44,15 @@ import { OWN_MEMBER_TITLE, readStoreTitle, storeTitle } from "./store-title.js";
  */
 const LEAVING_PARTS = 4;
 
-export interface InProcessRun extends RunningCluster {
+/** The components that a reset of the cluster needs. */
+export interface ResetParts {
+  readonly api: RunningApiServer;
+  /** By node name. */
+  readonly agents: ReadonlyMap<string, NodeAgent>;
+  readonly loops: ControlLoops;
+}
+
+export interface InProcessRun extends RunningCluster, ResetParts {
   /**
    * Opens channels to the members, with access to the guarded keys. The caller closes the channels.
    */
@@ -118,9 +128,9 @@ export async function runSingle(
       return server;
     });
     const client = api.inProcessClient();
-    await progress.step("Controllers, scheduler, nodes", async () => {
+    const agents = new Map<string, NodeAgent>();
+    const loops = await progress.step("Controllers, scheduler, nodes", async () => {
       const cluster = { ...around, layout, api, parts, env: dependencies.env };
-      const agents = new Map<string, NodeAgent>();
       for (const node of layout.nodes) agents.set(node.name, await runNode(node, cluster));
       const schedulerMetrics = await runMetricsServer(
         { name: "scheduler", port: layout.schedulerPort },
@@ -142,8 +152,11 @@ export async function runSingle(
           ),
         });
       }
-      runScheduler(schedulerMetrics?.registry, cluster);
-      runControllers(controllerMetrics?.registry, cluster);
+      const started = new ControlLoops((start) => [
+        runScheduler(schedulerMetrics?.registry, cluster),
+        runControllers(controllerMetrics?.registry, start, cluster),
+      ]);
+      parts.push(started);
       // Nodes become ready at the same time.
       if (layout.isKept || layout.podDns !== undefined) await runDns(cluster);
       if (layout.isKept) await runIngress(cluster);
@@ -154,8 +167,12 @@ export async function runSingle(
       }
       await waitForNodesReady(layout, { clock, signal, client });
       if (layout.isKept) await publishJoinInfo(layout, { client, ca: api.pki.ca });
+      return started;
     });
     return {
+      api,
+      agents,
+      loops,
       clientUrls: store.clientUrls,
       pids: () => new Map(),
       storeChannels: () => store.memoryChannels(),

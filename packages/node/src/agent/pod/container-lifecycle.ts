@@ -59,6 +59,8 @@ export interface ContainerLifecycleOptions {
   readonly signal: AbortSignal;
   /** Aborted when the pod is deleted or evicted. */
   readonly ending: AbortSignal;
+  /** Aborted when the pod's grace period ends early. Its preStop hooks are abandoned. */
+  readonly killing: AbortSignal;
 }
 
 export interface ContainerLifecycleDependencies {
@@ -162,12 +164,12 @@ export class ContainerLifecycle {
     event({ container, type: "Normal", reason: "Killing", message });
     const startMs = clock.monotonicMs();
     const graceMs = Math.max(action.graceMs, MIN_GRACE_MS);
-    const { signal } = this.#options;
+    const { signal, killing } = this.#options;
     // The time for preStop is part of the grace period.
     const isDone = await this.#runHook(container, "preStop", {
       containerId,
       timeoutMs: graceMs,
-      signal,
+      signal: anySignal([signal, killing]),
     });
     if (!isDone) {
       event({

@@ -54,6 +54,7 @@ export class PodWorker {
   readonly #volumes: PodVolumes;
   readonly #closing = new AbortController();
   readonly #ending = new AbortController();
+  readonly #killing = new AbortController();
   readonly #terminationMessages: TerminationMessages;
   readonly #replaced = new Set<string>();
   readonly #reset: ResetContainerIds;
@@ -109,6 +110,7 @@ export class PodWorker {
         limitPod: (limits) => this.#sandbox.applyLimits(limits),
         signal: this.#closing.signal,
         ending: this.#ending.signal,
+        killing: this.#killing.signal,
       },
       { ...dependencies, event: this.#event },
     );
@@ -168,6 +170,13 @@ export class PodWorker {
     if (isTerminating(this.#pod)) return this.requestSync();
     const deletionTimestamp = new Date(this.#dependencies.clock.wallMs()).toISOString();
     this.update({ ...this.#pod, metadata: { ...this.#pod.metadata, deletionTimestamp } });
+  }
+
+  /** Ends the grace period of a deleted pod now. */
+  async kill(): Promise<void> {
+    const { runtime } = this.#dependencies;
+    this.#killing.abort(new Error("the pod is killed"));
+    await Promise.all(this.#running.map(({ id }) => runtime.stopContainer(id, 0)));
   }
 
   /** Requests another pass of the loop. */

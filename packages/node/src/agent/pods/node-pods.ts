@@ -9,7 +9,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { isApiError, keyOf, keyText, PODS, type Stored } from "@sagong/api";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
-import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
+import { type Clock, delay, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import { admitPod, admitResize, type NodeAdmissionState, type Refusal } from "../pod/admit-pod.js";
@@ -68,6 +68,8 @@ export interface NodePodsDependencies {
 const UID = /^[\da-f-]{32,36}$/;
 /** Delay before the removal of a pod object is tried again. */
 const FINISH_RETRY_MS = 1_000;
+const KILL_POLL_MS = 2;
+const KILL_LIMIT_MS = 30_000;
 
 export class NodePods {
   readonly #options: NodePodsOptions;
@@ -160,6 +162,25 @@ export class NodePods {
     if (!worker) this.#admission.add(now);
     else if (worker.pod.metadata.resourceVersion !== now.metadata.resourceVersion) {
       worker.update(now);
+    }
+  }
+
+  /** Kills the pods whose objects are deleted. Resolves when they are removed. */
+  async killDeleted(): Promise<void> {
+    const { clock } = this.#dependencies;
+    const untilMs = clock.monotonicMs() + KILL_LIMIT_MS;
+    for (;;) {
+      const left = [...this.#workers].flatMap(([uid, one]) =>
+        this.#listedUids.has(uid) ? [] : one,
+      );
+      if (left.length === 0) return;
+      if (clock.monotonicMs() > untilMs) {
+        const names = left.map(({ pod }) => keyText(keyOf(pod))).join(", ");
+        throw new Error(`Cannot remove these pods within ${KILL_LIMIT_MS / 1000} s: ${names}`);
+      }
+      // A container that was starting appears later, so each round kills again.
+      await Promise.all(left.map((worker) => worker.kill()));
+      await delay(clock, KILL_POLL_MS, this.#closing.signal);
     }
   }
 
