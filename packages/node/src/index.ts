@@ -26,3 +26,4 @@ export { StreamServer } from "./agent/server/streams/stream-server.js";
 export { removeNode } from "./agent/shutdown/remove-node.js";
 export type { Signals } from "./agent/stats/signals.js";
 export { makeVolumeFolder, volumeFolder } from "./agent/storage/volume-folder.js";
+export { requireWireguard } from "./agent/network/wireguard-device.js";

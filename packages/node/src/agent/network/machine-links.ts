@@ -1,6 +1,7 @@
 /** Reads this machine's network interfaces, and chooses MTUs from them. */
 import { runTool } from "@sagong/network/nftables";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
+import { readProc } from "../runtime/proc-files.js";
 
 /** An entry of `ip -json address`. */
 export interface MachineLink {
@@ -13,6 +14,8 @@ export interface MachineLink {
 }
 
 const ETHERNET_MTU = 1500;
+/** The kernel turns IPv6 off on an interface with a smaller MTU (RFC 8200, section 5). */
+const IPV6_MTU_MIN = 1280;
 
 export async function listLinks(): Promise<readonly MachineLink[]> {
   return JSON.parse(await runTool("ip", ["-json", "address"])) as readonly MachineLink[];
@@ -32,4 +35,11 @@ export async function findLinkMtu(address: string): Promise<number> {
 /** New pods need the MTU of running ones, because a bridge drops larger frames without a notice. */
 export async function findMtuOfRunningPods(): Promise<number | undefined> {
   return (await listLinks()).find(({ master }) => master?.startsWith(BRIDGE_PREFIX))?.mtu;
+}
+
+/** Returns why a new interface with this MTU cannot have IPv6. Undefined if it can. */
+export function whyIpv6Unavailable(mtu: number): string | undefined {
+  if (readProc("sys/net/ipv6/conf/default/disable_ipv6").trim() !== "0")
+    return "IPv6 is turned off on this machine";
+  return mtu < IPV6_MTU_MIN ? `the MTU is ${mtu}, and IPv6 needs ${IPV6_MTU_MIN}` : undefined;
 }

@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { VXLAN_PORT } from "@sagong/api/extensions";
 import { runTool } from "@sagong/network/nftables";
 import { readRecordFile, writeRecordFile } from "../record-file.js";
-import { listLinks } from "./machine-links.js";
+import { listLinks, whyIpv6Unavailable } from "./machine-links.js";
 import type { PodRoute, Reachability } from "./plan-routes.js";
 import { TUNNEL_MARK } from "./tunnel-rules.js";
 
@@ -59,8 +59,13 @@ export class MachineRoutes {
     this.#wireguard = wireguard;
   }
 
-  /** Replaces all routes. `own` is this node's address, from which tunnels start. */
-  async set(wanted: readonly PodRoute[], own: string): Promise<void> {
+  /**
+   * Replaces all routes. `own` is this node's address, from which tunnels start. IPv6 routes are
+   * left out if their device cannot carry them.
+   */
+  async set(planned: readonly PodRoute[], own: string): Promise<void> {
+    if (planned.some(({ isTunnelled }) => isTunnelled)) await makeTunnel(own);
+    const wanted = await this.#keepPossible(planned);
     const before = readRecordFile<readonly PodRoute[]>(this.#recordPath) ?? [];
     const keys = new Set(wanted.map((route) => JSON.stringify(route)));
     const stale = before.filter((route) => !keys.has(JSON.stringify(route)));
@@ -73,7 +78,6 @@ export class MachineRoutes {
     const gone = stale
       .flatMap((route) => entriesOf(route, this.#deviceOf(route)))
       .filter(([kind, name]) => !stays.has(`${kind} ${name}`));
-    if (wanted.some(({ isTunnelled }) => isTunnelled)) await makeTunnel(own);
     // The strict check of sources would drop the packets that another node sends through the tunnel.
     for (const device of new Set(
       wanted.filter(({ hosts }) => hosts).map((one) => this.#deviceOf(one)),
@@ -86,6 +90,16 @@ export class MachineRoutes {
       await syncHostRule(family);
     if (stale.some(({ isTunnelled }) => isTunnelled)) await deleteTunnelIfUnused();
     if (stale.length > 0) writeRecordFile(this.#recordPath, wanted);
+  }
+
+  async #keepPossible(routes: readonly PodRoute[]): Promise<readonly PodRoute[]> {
+    if (routes.length === 0) return routes;
+    const mtus = new Map((await listLinks()).map(({ ifname, mtu }) => [ifname, mtu]));
+    return routes.filter((route) => {
+      const isPlain = !route.isTunnelled && route.publicKey === undefined;
+      if (isPlain || !route.cidr.includes(":")) return true;
+      return whyIpv6Unavailable(mtus.get(this.#deviceOf(route)) ?? Infinity) === undefined;
+    });
   }
 
   #deviceOf({ isTunnelled }: PodRoute): string {

@@ -8,7 +8,6 @@ import { NODES } from "@sagong/api";
 import { REAL_NODES, WIREGUARD_DEVICE_PREFIX, WIREGUARD_KEY } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Random } from "@sagong/base";
-import { findExecutable, toolFolders } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
@@ -17,7 +16,7 @@ import type { ContainerRuntime } from "../runtime/runtime.js";
 import { enableBridgeFilter } from "./bridged-packets.js";
 import { findFirewallBlocks } from "./find-firewall-blocks.js";
 import { openFirewall } from "./machine-firewall.js";
-import { findLinkMtu, findMtuOfRunningPods } from "./machine-links.js";
+import { findLinkMtu, findMtuOfRunningPods, whyIpv6Unavailable } from "./machine-links.js";
 import { findReachability, MachineRoutes } from "./machine-routes.js";
 import { masqueradeRules } from "./masquerade.js";
 import { NodePolicies } from "./node-policies.js";
@@ -26,7 +25,7 @@ import { addressesOf, planRoutes, rangesOf, wantsVxlan, wireguardKeyOf } from ".
 import { removeRules } from "./remove-rules.js";
 import { keepRouterAdvertisements } from "./router-advertisements.js";
 import { tunnelRules } from "./tunnel-rules.js";
-import { WIREGUARD_OVERHEAD, WireguardDevice } from "./wireguard-device.js";
+import { requireWireguard, WIREGUARD_OVERHEAD, WireguardDevice } from "./wireguard-device.js";
 
 export interface NodeNetworkOptions {
   readonly nodeName: string;
@@ -146,15 +145,27 @@ export class NodeNetwork {
     const { runtime, onReady, logger } = this.#dependencies;
     const podCidrs = rangesOf(self);
     if (this.#ranges === podCidrs.join()) return;
-    if (podCidrs.some((cidr) => cidr.includes(":"))) keepRouterAdvertisements();
     const overhead = this.#options.encrypt ? WIREGUARD_OVERHEAD : 0;
     const mtu =
       (await findMtuOfRunningPods()) ?? (await findLinkMtu(this.#addressOf(self))) - overhead;
-    await runtime.updateRuntimeConfig?.({ podCidrs, mtu });
+    const usable = this.#chooseRanges(podCidrs, mtu);
+    if (usable.some((cidr) => cidr.includes(":"))) keepRouterAdvertisements();
+    await runtime.updateRuntimeConfig?.({ podCidrs: usable, mtu });
     this.#ranges = podCidrs.join();
-    logger.info("the node has its pod addresses", { podCidrs: this.#ranges, mtu });
+    logger.info("the node has its pod addresses", { podCidrs: usable.join(), mtu });
     onReady();
     this.#setReady();
+  }
+
+  /** Leaves out the IPv6 range if pods cannot use it. The plug-ins would refuse every pod. */
+  #chooseRanges(podCidrs: readonly string[], mtu: number): readonly string[] {
+    const why = whyIpv6Unavailable(mtu);
+    const ipv4 = podCidrs.filter((cidr) => !cidr.includes(":"));
+    if (why === undefined || ipv4.length === podCidrs.length) return podCidrs;
+    if (ipv4.length === 0)
+      throw new Error(`Cannot give pods addresses from ${podCidrs.join()}: ${why}`);
+    this.#dependencies.logger.warn("pods get no IPv6 address", { why });
+    return ipv4;
   }
 
   async #connectNodes(self: Node, nodes: readonly Node[]): Promise<PodTraffic> {
@@ -227,10 +238,7 @@ function requireEncryption({ hasRoutes }: NodeNetworkOptions): void {
     throw new Error(
       "Cannot use --encrypt: other CNI plug-ins connect the pods; use their encryption",
     );
-  if (findExecutable("wg", toolFolders()) === undefined)
-    throw new Error(
-      "Cannot use --encrypt: there is no wg on this machine; install wireguard-tools",
-    );
+  requireWireguard();
 }
 
 function agentMarkOf(dataDir: string): string {

@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { errorText, urlHost } from "@sagong/base";
+import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import type { PodRoute } from "./plan-routes.js";
 
@@ -65,6 +66,11 @@ export class WireguardDevice {
       );
     });
   }
+}
+
+export function requireWireguard(): void {
+  if (findExecutable("wg", toolFolders()) !== undefined) return;
+  throw new Error("Cannot use --encrypt: there is no wg on this machine; install wireguard-tools");
 }
 
 /** A node with an invalid key gets no peer, so packets to it are dropped. */
