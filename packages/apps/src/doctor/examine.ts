@@ -7,6 +7,7 @@ import { listCertificates } from "@sagong/client/pki";
 import {
   type Check,
   type ClockFacts,
+  commandFor,
   diagnoseClock,
   diagnoseCluster,
   diagnoseContainers,
@@ -23,7 +24,9 @@ import {
   isProblem,
   type MachineFacts,
   type NodeCheck,
+  problemFinding,
   skippedFinding,
+  untriedFinding,
   warningFinding,
 } from "@sagong/insight/doctor";
 import { readClusterFacts } from "./facts/cluster.js";
@@ -52,15 +55,15 @@ export class DoctorChecks {
   }
 
   async runAllChecks(registries: RegistryChoice): Promise<Findings> {
-    const { inContainer } = this.#target;
-    if (inContainer !== undefined)
-      return [
-        skippedFinding(
-          "cluster",
-          "The cluster runs in a container, so the checks must run there",
-          inContainer,
-        ),
-      ];
+    const { inContainer, failedContainerStart } = this.#target;
+    if (failedContainerStart !== undefined) {
+      const message = "The last start in a container did not get ready. A new start shows why";
+      return [problemFinding("cluster", message, commandFor(this.#target, failedContainerStart))];
+    }
+    if (inContainer !== undefined) {
+      const why = "the cluster runs in a container, so the checks must run there";
+      return [untriedFinding("cluster", why, inContainer)];
+    }
     // This check sometimes blocks the process. Concurrent checks would mistake that for a slow
     // answer.
     const containers = await this.#checkContainers();
@@ -171,7 +174,7 @@ export class DoctorChecks {
   #checkDisk(): Promise<Findings> {
     return runCheck("disk", async () =>
       this.#target.unreadable?.isForbidden
-        ? [skippedFinding("disk", "The data folder belongs to another user")]
+        ? [untriedFinding("disk", "the data folder belongs to another user")]
         : [diagnoseDisk(await readDiskFacts(this.#target.dataDir), this.#machine)],
     );
   }
@@ -256,7 +259,5 @@ function isStartFailure({ result }: NodeCheck): boolean {
  * run.
  */
 function runCheck(check: Check, work: () => Promise<Findings>): Promise<Findings> {
-  return work().catch((error: unknown) => [
-    skippedFinding(check, `The check could not run: ${errorText(error)}`),
-  ]);
+  return work().catch((error: unknown) => [untriedFinding(check, errorText(error))]);
 }

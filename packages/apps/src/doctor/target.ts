@@ -59,6 +59,8 @@ export function readTarget(choice: DoctorTargetOptions): DoctorTarget {
       inContainer:
         container &&
         `${container.engine} exec ${container.name} sagong doctor --data-dir ${INNER_DATA_DIR}`,
+      failedContainerStart:
+        container?.wasReady === false ? `start --in ${container.engine}` : undefined,
     };
   } catch (error) {
     return {

@@ -6,11 +6,13 @@ import type { RootlessProblem } from "@sagong/node/runtime";
 import {
   withSudoIfNeeded,
   capitalize,
+  type Check,
   type Finding,
   isProblem,
   okFinding,
   problemFinding,
   skippedFinding,
+  untriedFinding,
   warningFinding,
 } from "./finding.js";
 import type { MachineFacts } from "./machine-facts.js";
@@ -98,8 +100,8 @@ function diagnoseOverlay(
   { overlay, untried, folder }: ContainerFacts,
   machine: MachineFacts,
 ): Finding {
-  if (overlay === undefined)
-    return skippedFinding("overlayfs", `No overlay was mounted: ${untried}`);
+  if (!machine.hasUnshare) return withoutUnshare("overlayfs", machine);
+  if (overlay === undefined) return untriedFinding("overlayfs", untried ?? "");
   switch (overlay) {
     case "works":
       return okFinding("overlayfs", `Overlays work in ${folder}`);
@@ -131,6 +133,7 @@ function diagnoseUserNamespaces(
     const message = "Pods cannot have users of their own (hostUsers: false)";
     return [warningFinding(check, message, "sysctl -w user.max_user_namespaces=15000")];
   }
+  if (!machine.hasUnshare) return [withoutUnshare(check, machine)];
   const refusal = userNamespaceBlocker(machine);
   if (refusal) {
     const effect = "so this user can run neither images nor pod networks";
@@ -142,6 +145,10 @@ function diagnoseUserNamespaces(
   return limits.map(({ cause, fix }) =>
     warningFinding(check, `${capitalize(cause)}, so containers can run only as their root`, fix),
   );
+}
+
+function withoutUnshare(check: Check, { install }: MachineFacts): Finding {
+  return untriedFinding(check, "this machine has no unshare", install("util-linux"));
 }
 
 function diagnoseCgroups({ groups, container }: ContainerFacts, machine: MachineFacts): Finding {

@@ -1,6 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { findingsJson, findingsText, summaryText } from "./finding-text.js";
-import { okFinding, problemFinding, skippedFinding, warningFinding } from "./finding.js";
+import {
+  okFinding,
+  problemFinding,
+  skippedFinding,
+  untriedFinding,
+  warningFinding,
+} from "./finding.js";
 
 const FOREIGN = problemFinding(
   "runtime",
@@ -39,5 +45,11 @@ it("summaryText() counts the findings that are not ok", () => {
   );
   expect(summaryText([FOREIGN, FOREIGN, skippedFinding("dns", "")])).toBe(
     "2 problems, 1 check skipped.\n",
+  );
+});
+
+it('summaryText() does not say "No problem" if a check could not run', () => {
+  expect(summaryText([untriedFinding("dns", ""), skippedFinding("firewall", "")])).toBe(
+    "1 check could not run, 1 check skipped.\n",
   );
 });

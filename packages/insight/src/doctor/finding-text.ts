@@ -44,18 +44,18 @@ export function findingsText(
   return lines.map((line) => `${escapeLine(line)}\n`).join("");
 }
 
+/** Says "No problem" only if every check that applies has run. */
 export function summaryText(findings: readonly Finding[], style: Style = PLAIN): string {
-  const count = (level: Finding["level"], noun: string): readonly string[] => {
-    const { length } = findings.filter((one) => one.level === level);
-    return length === 0
-      ? []
-      : [style[LEVEL_STYLES[level]](`${length} ${noun.replace("(s)", length === 1 ? "" : "s")}`)];
+  const kinds = findings.map((one) => ("couldNotRun" in one ? "untried" : one.level));
+  const count = (kind: (typeof kinds)[number], noun: string): readonly string[] => {
+    const { length } = kinds.filter((one) => one === kind);
+    const paint = style[LEVEL_STYLES[kind === "untried" ? "warning" : kind]];
+    return length === 0 ? [] : [paint(`${length} ${noun.replace("(s)", length === 1 ? "" : "s")}`)];
   };
-  const problems = findings.some(isProblem)
-    ? count("problem", "problem(s)")
-    : [style.good("No problem")];
+  const doubts = [...count("problem", "problem(s)"), ...count("untried", "check(s) could not run")];
+  const verdict = doubts.length > 0 ? doubts : [style.good("No problem")];
   const others = [...count("warning", "warning(s)"), ...count("skipped", "check(s) skipped")];
-  return `${[...problems, ...others].join(", ")}.\n`;
+  return `${[...verdict, ...others].join(", ")}.\n`;
 }
 
 export function findingsJson(findings: readonly Finding[]): string {

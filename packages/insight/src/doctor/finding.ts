@@ -27,6 +27,8 @@ export type Finding =
       readonly level: "skipped";
       readonly message: string;
       readonly fix?: string;
+      /** Set if the check applies to this machine, so that it may hide a problem. */
+      readonly couldNotRun?: true;
     }
   /** "problem" means that something does not work. "warning" means that it works less well. */
   | {
@@ -42,6 +44,17 @@ export function okFinding(check: Check, message: string): Finding {
 
 export function skippedFinding(check: Check, message: string, fix?: string): Finding {
   return { check, level: "skipped", message, ...(fix === undefined ? {} : { fix }) };
+}
+
+export function untriedFinding(check: Check, why: string, fix?: string): Finding {
+  const message = `The check could not run: ${why}`;
+  return {
+    check,
+    level: "skipped",
+    message,
+    ...(fix === undefined ? {} : { fix }),
+    couldNotRun: true,
+  };
 }
 
 export function warningFinding(check: Check, message: string, fix: string): Finding {

@@ -9,7 +9,16 @@ export {
 } from "./cluster.js";
 export { type ContainerFacts, diagnoseContainers, userNamespaceBlocker } from "./containers.js";
 export { diagnoseDisk, type DiskFacts } from "./disk.js";
-export { type Check, type Finding, isProblem, skippedFinding, warningFinding } from "./finding.js";
+export {
+  type Check,
+  type Finding,
+  isProblem,
+  commandFor,
+  problemFinding,
+  skippedFinding,
+  untriedFinding,
+  warningFinding,
+} from "./finding.js";
 export { findingsJson, findingsText, summaryText } from "./finding-text.js";
 export type { DoctorTarget, MachineFacts } from "./machine-facts.js";
 export {

@@ -5,6 +5,8 @@ export interface MachineFacts {
   readonly isRoot: boolean;
   /** Whether the user is root and may mount. Nodes of other users run in a user namespace. */
   readonly mayMount: boolean;
+  /** Without this program, no namespace can be tried. */
+  readonly hasUnshare: boolean;
   /** Empty if the user needs no user namespace. */
   readonly obstacles: readonly RootlessProblem[];
   /** Returns the command that installs packages. */
@@ -32,6 +34,8 @@ export interface DoctorTarget {
   readonly machine?: string | undefined;
   /** Set if the cluster runs in a container: the command that runs the doctor there. */
   readonly inContainer?: string | undefined;
+  /** Set if the last start in a container did not get ready: the arguments of `sagong` that try again. */
+  readonly failedContainerStart?: string | undefined;
   /** The process that uses the folder. */
   readonly process?: ProcessFacts | undefined;
   /** Set if the folder's files cannot be read. */

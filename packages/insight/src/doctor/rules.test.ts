@@ -15,6 +15,7 @@ const USER: MachineFacts = {
   isLinux: true,
   isRoot: false,
   mayMount: false,
+  hasUnshare: true,
   obstacles: [],
   install,
 };

@@ -47,9 +47,10 @@ export async function readContainerFacts(
   const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;
   const canStart = runc?.version !== undefined && hasMonitor;
   const folder = nearestExistingPath(dataDir);
-  const trials: ContainerProbeResults = userNamespaceBlocker(machine)
-    ? { untried: "this user has no user namespace" }
-    : await runContainerProbes(folder, { machine, program: canStart ? program : undefined });
+  const trials: ContainerProbeResults =
+    userNamespaceBlocker(machine) || !machine.hasUnshare
+      ? { untried: "this user has no user namespace" }
+      : await runContainerProbes(folder, { machine, program: canStart ? program : undefined });
   return {
     ...trials,
     folder,

@@ -1,7 +1,7 @@
 /** Facts about the machine and its user that several checks need. */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { installCommand } from "@sagong/base/real";
+import { findExecutable, toolFolders, installCommand } from "@sagong/base/real";
 import type { MachineFacts } from "@sagong/insight/doctor";
 import { canOverrideFiles, findRootlessProblems } from "@sagong/node/runtime";
 
@@ -13,6 +13,7 @@ export function readMachineFacts(): MachineFacts {
     isLinux,
     isRoot,
     mayMount,
+    hasUnshare: findExecutable("unshare", toolFolders()) !== undefined,
     obstacles: isLinux && !mayMount ? findRootlessProblems() : [],
     install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
   };

@@ -99,8 +99,9 @@ function missingPrograms({ has, install }: RootlessMachine): Finding {
 }
 
 function findNamespaceRestriction({ refuses, setting, has }: RootlessMachine): Finding {
-  if (refuses === undefined || !has("unshare") || !has("ip")) return undefined;
+  if (refuses === undefined || !has("unshare")) return undefined;
   if (refuses === "bridge") {
+    if (!has("ip")) return undefined;
     const fix = "sudo modprobe -a bridge veth br_netfilter nf_tables";
     return { cause: "the kernel creates no bridge in a user namespace", fix };
   }
@@ -144,12 +145,12 @@ function missingSubordinateIds(machine: RootlessMachine): Finding {
 
 function examineMachine(): RootlessMachine {
   const works = (...command: string[]): boolean => {
-    const words = ["--user", "--map-root-user", "--mount", "--net", "ip", "link", ...command];
+    const words = ["--user", "--map-root-user", "--mount", "--net", ...command];
     return spawnSync("unshare", words, { env: envWithToolPath(), stdio: "ignore" }).status === 0;
   };
   const findRefusal = (): RootlessMachine["refuses"] => {
-    if (works("add", "trial", "type", "bridge")) return undefined;
-    return works("set", "lo", "up") ? "bridge" : "namespace";
+    if (works("ip", "link", "add", "trial", "type", "bridge")) return undefined;
+    return works("true") ? "bridge" : "namespace";
   };
   return {
     has: (name) =>
