@@ -62,7 +62,7 @@ export function nodeObject(facts: NodeFacts): Node {
 /** Resources that are available to all pods together. */
 export function nodeResources(facts: NodeFacts): Readonly<Record<string, string>> {
   return {
-    cpu: String(facts.cpus),
+    cpu: Number.isInteger(facts.cpus) ? String(facts.cpus) : `${Math.round(facts.cpus * 1_000)}m`,
     "ephemeral-storage": `${Math.floor(facts.ephemeralStorageBytes / 1024)}Ki`,
     memory: `${Math.floor(facts.memoryBytes / 1024)}Ki`,
     pods: String(facts.maxPods),

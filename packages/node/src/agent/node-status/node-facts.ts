@@ -1,9 +1,10 @@
 /** Reads properties of this machine for the Node object. */
 import { existsSync, readFileSync, statfsSync } from "node:fs";
-import { availableParallelism, hostname, platform, release, totalmem } from "node:os";
+import { hostname, platform, release } from "node:os";
 import { architectureName } from "@sagong/base/real";
 import type { NodeAgentOptions } from "../agent-options.js";
 import type { NodeFacts } from "../node-object.js";
+import { readMachineLimits } from "../runtime/cgroups/machine-limits.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
 /** Maximum number of pods, as in the kubelet. */
@@ -15,6 +16,7 @@ export async function readNodeFacts(
 ): Promise<NodeFacts> {
   const { nodeName, address, nodeIps = [address], podCidr, dataDir, agentVersion } = options;
   const { name, version } = await runtime.version();
+  const { cpus, memoryBytes } = readMachineLimits();
   const disk = statfsSync(dataDir);
   const machineId = readLine("/etc/machine-id") ?? hostname();
   return {
@@ -24,8 +26,8 @@ export async function readNodeFacts(
     podCidr,
     labels: options.labels ?? {},
     maxPods: options.maxPods ?? MAX_PODS,
-    cpus: availableParallelism(),
-    memoryBytes: totalmem(),
+    cpus,
+    memoryBytes,
     ephemeralStorageBytes: disk.blocks * disk.bsize,
     hasProcessFallback:
       options.hostProcesses !== "never" &&

@@ -1,5 +1,6 @@
 /** Container runtimes, and what they need from a machine. */
 export { whyCgroupsUnavailable, usesCgroupV2, isCgroupMount } from "./cgroups/find-cgroups.js";
+export { readMachineLimits } from "./cgroups/machine-limits.js";
 export { readHostUser } from "./host-user.js";
 export type { ContainerConfig } from "./model/container-config.js";
 export type { ContainerState } from "./model/container-state.js";
@@ -18,6 +19,7 @@ export {
 export { findRunc, findTool, parseVersion } from "./oci/runc.js";
 export { type NodeRuntimeDependencies, openNodeRuntime } from "./open-runtime.js";
 export { openProcessRuntime } from "./process/process-runtime.js";
+export { readProcBytes } from "./proc-files.js";
 export { hostSecrets } from "./process/view/host-secrets.js";
 export { canOverrideFiles } from "./process/view/own-files.js";
 export {

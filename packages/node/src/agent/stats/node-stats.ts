@@ -3,6 +3,8 @@ import { cpus, freemem, totalmem, uptime } from "node:os";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, groupBy, type Logger } from "@sagong/base";
 import type { StatsSummary, UsageReport } from "@sagong/client/agent";
+import { ControlGroup } from "../runtime/cgroups/control-group.js";
+import { type MachineLimits, readMachineLimits } from "../runtime/cgroups/machine-limits.js";
 import type { ContainerUsage } from "../runtime/model/container-state.js";
 import { networkStats } from "../runtime/network-stats.js";
 import { readProcBytes } from "../runtime/proc-files.js";
@@ -37,6 +39,7 @@ const DISK_PERIOD_MS = 60_000;
 export class NodeStats {
   readonly #dependencies: NodeStatsDependencies;
   readonly #sampler: UsageSampler;
+  readonly #limits = readMachineLimits();
   readonly #recorder = new UsageRecorder();
   #disks: ReadonlyMap<string, PodDisk> = new Map();
   #disksAtMs = Number.NEGATIVE_INFINITY;
@@ -47,7 +50,7 @@ export class NodeStats {
     this.#sampler = new UsageSampler({
       ...dependencies,
       read: async () => [
-        machineUsage(clock.wallMs()),
+        { ...machineUsage(clock.wallMs()), ...limitedUsage(this.#limits) },
         ...((await runtime.listContainerUsage?.()) ?? []),
       ],
       onSample: (usage, isFirst) => this.#recordUsage(usage, isFirst),
@@ -68,7 +71,8 @@ export class NodeStats {
 
   /** Returns the text of `/metrics/cadvisor`. */
   async renderCadvisorMetrics(): Promise<string> {
-    return cadvisorMetrics({ ...(await this.#read()), capacity: machineCapacity() });
+    const { cpus: cores, memoryBytes } = this.#limits;
+    return cadvisorMetrics({ ...(await this.#read()), capacity: { cores, memoryBytes } });
   }
 
   /** Answers `/stats/usage`: the last hour of the machine or, with a namespace, of its pods. */
@@ -100,7 +104,7 @@ export class NodeStats {
       return own.length === 0 ? [] : [[pod, sum(own)] as const];
     });
     const disk = readSignals()["nodefs.available"];
-    const { cores, memoryBytes } = machineCapacity();
+    const { cpus: cores, memoryBytes } = this.#limits;
     const capacity = { cpu: cores * 1_000, memory: memoryBytes, disk: disk?.capacity };
     const used = { ...sum([machine]), disk: disk && disk.capacity - disk.available };
     this.#recorder.record(machine.atMs, { ...used, capacity }, new Map(measured));
@@ -138,11 +142,24 @@ export class NodeStats {
   }
 }
 
-/** Resource usage of the whole machine. Nodes that share a machine report the same values. */
-function machineCapacity(): { readonly cores: number; readonly memoryBytes: number } {
-  return { cores: cpus().length, memoryBytes: totalmem() };
+/** A node with a limit reports the usage of the limited group, so that usage and capacity match. */
+function limitedUsage({ memoryGroup, cpuGroup }: MachineLimits): Partial<ContainerUsage> {
+  const open = (group: string | undefined): ControlGroup | undefined =>
+    group === undefined ? undefined : new ControlGroup([group]);
+  const memory = open(memoryGroup)?.usage;
+  const cpuSeconds = open(cpuGroup)?.cpuSeconds;
+  return {
+    ...(memory && {
+      memoryBytes: memory.memoryBytes,
+      residentBytes: memory.residentBytes,
+      cacheBytes: memory.cacheBytes,
+    }),
+    // In version 1, the hierarchy with the limit may not count time.
+    ...(cpuSeconds ? { cpuSeconds } : {}),
+  };
 }
 
+/** Resource usage of the whole machine. Nodes that share a machine report the same values. */
 function machineUsage(nowMs: number): ContainerUsage {
   const workedMs = cpus().reduce(
     (sum, { times }) => sum + times.user + times.nice + times.sys + times.irq,

@@ -144,14 +144,18 @@ export class ControlGroup {
     return Number(/^oom_kill (\d+)$/m.exec(events)?.[1] ?? 0);
   }
 
+  get cpuSeconds(): number {
+    return this.#version.cpuSeconds(this.#read(this.#version.cpuFile));
+  }
+
   /** Undefined if the group no longer exists. */
   get usage(): GroupUsage | undefined {
-    const { cpuFile, memoryUsed, inactiveFiles, residentMemory, cachedFiles } = this.#version;
+    const { memoryUsed, inactiveFiles, residentMemory, cachedFiles } = this.#version;
     const used = this.#read(memoryUsed);
     if (used === "") return undefined;
     const memory = parseCounters(this.#read(this.#version.memoryStatistics));
     return {
-      cpuSeconds: this.#version.cpuSeconds(this.#read(cpuFile)),
+      cpuSeconds: this.cpuSeconds,
       memoryBytes: Math.max(0, Number(used) - (memory.get(inactiveFiles) ?? 0)),
       residentBytes: memory.get(residentMemory),
       cacheBytes: memory.get(cachedFiles),
