@@ -100,6 +100,7 @@ export { type CommandContext, commandContext } from "./run/command-context.js";
 export { DiskWatch } from "./run/disk-watch.js";
 export { hasSpaceAlarm } from "./run/has-space-alarm.js";
 export { missingForImages, requireImages } from "./run/node-namespaces.js";
+export { checkLimits } from "./run/check-limits.js";
 export { checkNamespaceFlags, checkPodNetworks, needsUserNamespace } from "./run/pod-networks.js";
 export { Progress } from "./run/progress.js";
 export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";

@@ -2,13 +2,13 @@
  * A project's cluster. It either already runs in the project's data folder, or is started for the
  * project.
  */
-import { type Clock, errorText } from "@sagong/base";
-import type { Io } from "@sagong/base/terminal";
+import { errorText } from "@sagong/base";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
 import {
   type BackgroundCluster,
   checkPodNetworks,
+  type CommandContext,
   claimDataDir,
   ClusterError,
   clusterProcess,
@@ -94,7 +94,7 @@ export function ignoredPortOffsetWarning({
 
 export async function openCluster(
   choice: ClusterChoice,
-  context: { readonly io: Io; readonly clock: Clock },
+  context: CommandContext,
 ): Promise<DevCluster> {
   const { dataDir } = choice;
   const stop = async (): Promise<void> => {
@@ -114,7 +114,7 @@ export async function openCluster(
 
 async function startCluster(
   { dataDir, network, ...choice }: ClusterChoice,
-  { io, clock }: { readonly io: Io; readonly clock: Clock },
+  context: CommandContext,
 ): Promise<BackgroundCluster> {
   const known = recordedMembers(dataDir);
   const members = known ?? 1;
@@ -132,7 +132,7 @@ async function startCluster(
     // Nodes that run images without root need processes of their own.
     ...(missingForImages({ isSingle: true }) === undefined ? ["--single"] : []),
   ];
-  return runInBackground({ args, dataDir, endsWithParent: !choice.isDetached }, { io, clock });
+  return runInBackground({ args, dataDir, endsWithParent: !choice.isDetached }, context);
 }
 
 /** Network of the folder's cluster. Undefined if there is no cluster. */

@@ -1,10 +1,9 @@
 /** Reads the files that an imported file refers to, from this machine's disk. */
 import { isUtf8 } from "node:buffer";
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
-import { IS_LINUX } from "@sagong/base/real";
+import { homeFolder, IS_LINUX } from "@sagong/base/real";
 import { CREDENTIAL_FOLDERS } from "@sagong/base/terminal";
 import { decodeManifest, ObjectError } from "@sagong/client/objects";
 import { ImportError, parseSourceDocuments, type SourceFiles } from "@sagong/compose";
@@ -36,7 +35,7 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
   };
   return {
     resolve: (folder, path) =>
-      /^~(?:$|[\\/])/.test(path) ? join(homedir(), path.slice(1)) : resolve(folder, path),
+      /^~(?:$|[\\/])/.test(path) ? join(homeFolder({}), path.slice(1)) : resolve(folder, path),
     folderOf: (path) => resolve(path === STDIN ? "." : dirname(path)),
     text: (path) => decode(withReadableComments(read(path)), path),
     documents: (path) => parseSourceDocuments(decode(read(path), path), path),

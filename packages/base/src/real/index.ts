@@ -5,6 +5,7 @@ export { randomSeed } from "./random-seed.js";
 export { isLogDraining, streamLogger } from "./stream-logger.js";
 export { RotatingLogFile, type LogFileRotation } from "./rotating-log-file.js";
 export { heapLimitBytes } from "./heap-limit.js";
+export { homeFolder } from "./home-folder.js";
 export { memoryLimitBytes } from "./memory-limit.js";
 export { logStalls } from "./log-stalls.js";
 export { installCommand } from "./install-command.js";

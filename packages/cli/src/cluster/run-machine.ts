@@ -1,10 +1,12 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
 import { hostname } from "node:os";
 import type { Io } from "@sagong/base/terminal";
+import { requireWireguard } from "@sagong/node";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
   applyPublicPorts,
   type ClusterDependencies,
+  checkLimits,
   ClusterError,
   type ClusterLayout,
   type FirstMachineOptions,
@@ -109,8 +111,10 @@ export function saveChangedApiServerFlags(
 }
 
 /** Checks the machine before anything is created, so that a refused start leaves nothing behind. */
-export function checkPodNetworks(): void {
+export function checkMachine({ single, encrypt }: MachineFlags): void {
+  checkLimits({ isSingle: single, members: 1 });
   requirePodNetworks({ binDirs: CNI_BIN_DIRS });
+  if (encrypt) requireWireguard();
 }
 
 /** The flag has the same name and purpose as in etcd. */

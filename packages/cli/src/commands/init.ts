@@ -10,7 +10,7 @@ import { Option } from "commander";
 import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
 import {
-  checkPodNetworks,
+  checkMachine,
   forceNewClusterOption,
   type MachineFlags,
   machineOptions,
@@ -91,7 +91,7 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
   const startedMs = clock.monotonicMs();
   const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
   return runForegroundCommand({ command: "init", dataDir, start }, io, async () => {
-    checkPodNetworks();
+    checkMachine(flags);
     if (flags.service)
       return io.out(await installService({ words: ["init", ...args], dataDir }, io));
     const options = machineOptions(dataDir, flags.advertiseAddress, flags);

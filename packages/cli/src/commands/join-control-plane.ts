@@ -15,7 +15,7 @@ import {
 import { parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
 import {
-  checkPodNetworks,
+  checkMachine,
   type MachineFlags,
   machineOptions,
   runMachine,
@@ -42,7 +42,7 @@ export async function joinControlPlane(
   const startedMs = context.clock.monotonicMs();
   const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
   return runForegroundCommand({ command: "join", dataDir, start }, io, async () => {
-    checkPodNetworks();
+    checkMachine(flags);
     const options = machineOptions(dataDir, flags.address, flags);
     if (saveChangedApiServerFlags(options, io)) return;
     const machine = await joinOrResume(options, { ...flags, endpoint }, context);

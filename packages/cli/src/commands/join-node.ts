@@ -17,7 +17,7 @@ import {
 } from "@sagong/network/balancer";
 import { startProxy } from "@sagong/network/proxy";
 import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
-import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
+import { nodeStoreFolder, readDockerConfig } from "@sagong/node/images";
 import {
   hostSecrets,
   openNodeRuntime,
@@ -216,7 +216,7 @@ async function startAgent(
     {
       ...containerRuntime,
       rootDir: join(dataDir, "runtime"),
-      imageDir: defaultStoreFolder(io.env),
+      imageDir: nodeStoreFolder(io.env, dataDir),
       secrets: hostSecrets(io.env),
       network: { confDir, binDirs },
     },

@@ -20,7 +20,7 @@ import {
   VERIFICATION_DEFAULT,
   VERIFICATION_POLICIES,
 } from "@sagong/node";
-import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
+import { nodeStoreFolder, readDockerConfig } from "@sagong/node/images";
 import {
   CNI_BIN_DIRS,
   hostSecrets,
@@ -250,7 +250,7 @@ async function start(
   const runtime = await openNodeRuntime(
     {
       ...runtimeChoice(flags),
-      imageDir: defaultStoreFolder(io.env),
+      imageDir: nodeStoreFolder(io.env, flags.dataDir),
       rootDir: join(flags.dataDir, "runtime"),
       hostUser: readHostUser(io.env),
       secrets: hostSecrets(io.env),

@@ -7,6 +7,7 @@ import { chooseContainer, type ContainerFlags } from "@sagong/orchestrator/in-co
 import {
   applyPublicPorts,
   checkClusterOptions,
+  checkLimits,
   checkNamespaceFlags,
   checkPodNetworks,
   claimAddresses,
@@ -184,6 +185,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
         io,
       );
     }
+    checkLimits({ isSingle, members });
     if (restoreFrom !== undefined)
       await restoreNewCluster(restoreFrom, { ...options, networkKind }, io);
     const kind = networkKind ?? recordedNetwork(options.dataDir)?.kind;

@@ -4,8 +4,8 @@
  */
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
+import { homeFolder } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import type { EnvtestSettings } from "./envtest-settings.js";
 import { scriptTexts } from "./script-texts.js";
@@ -20,8 +20,8 @@ export function installScripts(
 ): string {
   const scripts = scriptTexts(settings, program);
   const id = createHash("sha256").update(JSON.stringify(scripts)).digest("hex").slice(0, 16);
-  const { XDG_CACHE_HOME: cache = "", HOME: home } = env;
-  const base = isAbsolute(cache) ? cache : join(home || homedir(), ".cache");
+  const { XDG_CACHE_HOME: cache = "" } = env;
+  const base = isAbsolute(cache) ? cache : join(homeFolder(env), ".cache");
   const wanted = join(base, "sagong", "envtest", id);
   mkdirSync(wanted, { recursive: true, mode: OWNER_ONLY });
   const folder = realpathSync(wanted);

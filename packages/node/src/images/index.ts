@@ -38,7 +38,7 @@ export {
   type RegistrySettings,
 } from "./registry-client/registry-settings.js";
 export { startRegistry } from "./registry/start-registry.js";
-export { defaultStoreFolder } from "./store/default-folder.js";
+export { defaultStoreFolder, nodeStoreFolder } from "./store/default-folder.js";
 export { withFolderLock } from "./store/folder-lock.js";
 export { ImageStore, type OpenedImage } from "./store/image-store.js";
 export type { NamedImage } from "./store/name-index.js";

@@ -29,7 +29,7 @@ import {
   startControllerManager,
 } from "@sagong/controllers";
 import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
-import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
+import { nodeStoreFolder, readDockerConfig } from "@sagong/node/images";
 import { CNI_BIN_DIRS, hostSecrets, openNodeRuntime, readNetworkList } from "@sagong/node/runtime";
 import { startScheduler } from "@sagong/scheduler";
 import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
@@ -124,7 +124,7 @@ export async function runNode(
   const runtime = await openNodeRuntime(
     {
       ...layout.containerRuntime,
-      imageDir: defaultStoreFolder(env),
+      imageDir: nodeStoreFolder(env, node.dataDir),
       rootDir: join(node.dataDir, "runtime"),
       isNew: !layout.isKept,
       // Pods of a temporary cluster are part of a test, and use its files.

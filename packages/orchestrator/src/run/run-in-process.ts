@@ -18,6 +18,7 @@ import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
 import { migrateMovedFolder } from "./adopt-folder.js";
 import { ControlLoops } from "./control-loops.js";
+import { checkLimits } from "./check-limits.js";
 import { endRemovedNodes } from "./end-removed-nodes.js";
 import {
   type Closable,
@@ -65,6 +66,7 @@ export async function runSingle(
   dependencies: ClusterDependencies,
 ): Promise<InProcessRun> {
   const { clock, progress, signal, memberChange } = dependencies;
+  checkLimits({ isSingle: true, members: layout.members.length });
   await checkPorts(layout);
   for (const sentence of await ingressPortWarnings(layout)) progress.say(sentence);
   await endRemovedNodes(layout, dependencies);

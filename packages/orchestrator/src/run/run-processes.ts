@@ -1,6 +1,6 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
-import { formatCount, errorText, reportSlowWait } from "@sagong/base";
+import { anySignal, formatCount, errorText, reportSlowWait } from "@sagong/base";
 import { isRestart } from "@sagong/base/terminal";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
@@ -31,6 +31,7 @@ import {
 import { renewClusterCertificates, NO_HOLDERS } from "./renew-cluster-certificates.js";
 import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster-namespace.js";
 import type { ClusterDependencies, BackgroundService, RunningCluster } from "./running-cluster.js";
+import { StartCrashes } from "./start-crashes.js";
 import { type StartStep, startOrder } from "./start-order.js";
 import { Supervisor } from "./supervisor.js";
 import { OWN_MEMBER_TITLE, readStoreTitle, storeTitle } from "./store-title.js";
@@ -43,18 +44,21 @@ export async function runProcesses(
   layout: ClusterLayout,
   dependencies: ClusterDependencies,
 ): Promise<RunningCluster> {
-  const { clock, progress, signal, program, memberChange } = dependencies;
+  const { clock, progress, program, memberChange } = dependencies;
+  const crashes = new StartCrashes(layout);
+  const signal = anySignal([dependencies.signal, crashes.signal]);
   await checkPorts(layout);
   for (const sentence of await ingressPortWarnings(layout)) progress.say(sentence);
   await endRemovedNodes(layout, dependencies);
   makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
   const { say } = progress;
   const pki = await writeKubeconfigs(layout, { clock, say });
-  const namespace = await openNamespace(layout, { clock, say, signal });
+  const namespace = await openNamespace(layout, { clock, say, signal: dependencies.signal });
   const supervisor = new Supervisor({
     clock,
     program,
     report: say,
+    onCrash: crashes.record,
     obstacle: dependencies.obstacle,
     entrance: (part) => namespace?.entrance(part) ?? namespaceCommandPrefix(layout, part),
     argsOf: (part) => currentArgs(layout, part),
@@ -74,7 +78,7 @@ export async function runProcesses(
     await waitFor("the certificate renewal", endRenewal());
     await waitFor("the simulated nodes", simulated?.close());
     await waitFor("the port relays", namespace?.localhost.endWatches());
-    const order = isRestart(signal) ? restartOrder(layout) : stopOrder(layout);
+    const order = isRestart(dependencies.signal) ? restartOrder(layout) : stopOrder(layout);
     // Without a majority of the machines, nothing can be stored, and each component would wait in
     // vain.
     const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
@@ -145,7 +149,7 @@ export async function runProcesses(
     await close();
     if (layout.machine !== undefined && signal.aborted && !isRestart(signal))
       await endUnmanagedPods(layout, dependencies);
-    throw error;
+    throw crashes.signal.aborted ? crashes.signal.reason : error;
   }
   const clientUrls = layout.members.map(({ clientUrl }) => clientUrl);
   return { clientUrls, pids: () => supervisor.pids(), lost: namespace?.lost, close };

@@ -5,9 +5,9 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { anySignal } from "@sagong/base";
+import { anySignal, type Clock } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
@@ -15,6 +15,7 @@ import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
 import { waitForClusterReady } from "./cluster-process.js";
 import type { CommandContext } from "./command-context.js";
 import { type ClusterFlags, ignoredFlagsWarning } from "./running-flags.js";
+import { CRASH_REPORTS } from "./supervisor.js";
 
 export interface DetachedStart {
   /** Arguments of `sagong start`. */
@@ -29,6 +30,8 @@ export interface BackgroundCluster {
   /** Lets a cluster that was started with `endsWithParent` outlive this program. */
   readonly release: () => void;
 }
+
+const LOG_POLL_MS = 200;
 
 /** Whether a cluster runs in the folder, or is starting there. */
 export function isRunning(dataDir: string): boolean {
@@ -54,18 +57,18 @@ export async function startDetached(
   { io, clock, progress }: CommandContext,
 ): Promise<void> {
   const { pid } = await progress.step("Starting the cluster in the background", () =>
-    runInBackground({ args, dataDir }, { io, clock }),
+    runInBackground({ args, dataDir }, { io, clock, progress }),
   );
   io.out(`The cluster runs in the background (process ${pid}).\n${usageHint(dataDir, io)}`);
 }
 
 /**
  * Runs `sagong start` as a separate process. Resolves when the cluster is ready. Rejects with the
- * process's error if it exits earlier.
+ * process's error if it exits earlier. Crashes of components are shown as they happen.
  */
 export async function runInBackground(
   { args, dataDir, endsWithParent = false }: DetachedStart,
-  { io, clock }: Pick<CommandContext, "io" | "clock">,
+  { io, clock, progress }: CommandContext,
 ): Promise<BackgroundCluster> {
   const log = join(dataDir, "log", "start.log");
   mkdirSync(join(dataDir, "log"), { recursive: true });
@@ -85,6 +88,7 @@ export async function runInBackground(
   const end = (): void => ended.abort();
   child.once("exit", end).once("error", end);
   const signal = anySignal([io.signal, ended.signal]);
+  const stopRelay = relayCrashes(log, { clock, say: progress.say });
   try {
     const { pid } = await waitForClusterReady(dataDir, { clock, signal });
     return { pid, release: () => void child.stdin?.end("release\n") };
@@ -94,9 +98,26 @@ export async function runInBackground(
     await once(child, "exit");
     throw error;
   } finally {
+    stopRelay();
     child.off("exit", end).off("error", end);
     child.unref();
   }
+}
+
+/** Repeats the log's reports of crashes, until the returned function is called. */
+function relayCrashes(
+  log: string,
+  { clock, say }: { readonly clock: Clock; readonly say: (message: string) => void },
+): () => void {
+  let shown = 0;
+  const poll = (): void => {
+    const reports = (existsSync(log) && readFileSync(log, "utf8").match(CRASH_REPORTS)) || [];
+    for (const report of reports.slice(shown)) say(report.trimEnd());
+    shown = reports.length;
+    timer = clock.schedule(LOG_POLL_MS, poll);
+  };
+  let timer = clock.schedule(LOG_POLL_MS, poll);
+  return () => timer.cancel();
 }
 
 /** The error with which `sagong start` has ended. */

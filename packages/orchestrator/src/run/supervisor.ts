@@ -19,6 +19,8 @@ export interface SupervisorDependencies {
   readonly program: readonly [string, ...string[]];
   /** Prints one sentence about a component for the user. */
   readonly report: (message: string) => void;
+  /** Called when a component has ended by itself and will be restarted. `cause` has its last output. */
+  readonly onCrash?: ((part: ComponentProcess, cause: string) => void) | undefined;
   /** The reason why a component that died cannot be restarted now; undefined if it can. */
   readonly obstacle?: ((part: string) => string | undefined) | undefined;
   /**
@@ -28,6 +30,10 @@ export interface SupervisorDependencies {
   /** Command prefix of a component, evaluated at each start. */
   readonly entrance?: ((part: string) => readonly string[]) | undefined;
 }
+
+/** Finds the supervisor's reports of crashes in its output. */
+export const CRASH_REPORTS: RegExp =
+  /^.* ended \(.*\); restarting it .*\n(?: {2}last output: .*\n)?/gm;
 
 /**
  * Maximum time for a component to stop before it is killed. This is long enough for a store member
@@ -233,13 +239,22 @@ export class Supervisor {
     for (const component of [first, ...beside]) this.start(component);
   }
 
-  #handleExit(running: SupervisedProcess, how: string): void {
-    const last = running.lastOutput.trimEnd().split("\n").at(-1) ?? "";
-    running.restarts.onExit(
-      `${processLabelOf(running.part)} ended (${how})`,
-      last === "" ? "" : `\n  last output: ${last}`,
-    );
+  #handleExit({ part, restarts, lastOutput }: SupervisedProcess, how: string): void {
+    const { obstacle, onCrash } = this.#dependencies;
+    const last = lastMessageOf(lastOutput);
+    const ended = `${processLabelOf(part)} ended (${how})`;
+    restarts.onExit(ended, last === "" ? "" : `\n  last output: ${last}`);
+    if (obstacle?.(part.name) === undefined)
+      onCrash?.(part, last === "" ? ended : `${ended}: ${last}`);
   }
+}
+
+/** After an uncaught error, the last lines are only the stack and Node's version. */
+function lastMessageOf(output: string): string {
+  const lines = output.trimEnd().split("\n");
+  const last = lines.at(-1) ?? "";
+  if (!last.startsWith("Node.js v")) return last;
+  return lines.findLast((line) => /^\w*Error\b/.test(line)) ?? last;
 }
 
 function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {

@@ -4,8 +4,8 @@
  * ask the user.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
+import { homeFolder } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 
 const VARIABLE = "CONTAINERS_REGISTRIES_CONF";
@@ -19,7 +19,7 @@ const OLD_FORMAT = /^[ \t]*\[registries\./m;
  */
 export function shortNameSettings(env: Io["env"], folder: string): Io["env"] {
   const usual = [
-    join(env["HOME"] || homedir(), ".config/containers/registries.conf"),
+    join(homeFolder(env), ".config/containers/registries.conf"),
     "/etc/containers/registries.conf",
   ];
   const path = env[VARIABLE] || env["REGISTRIES_CONFIG_PATH"] || usual.find(existsSync);

@@ -8,7 +8,7 @@
  */
 import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, hasCode } from "@sagong/base";
+import { type Clock, errorText, hasCode } from "@sagong/base";
 import type { Digest } from "../format/digest.js";
 import {
   type Descriptor,
@@ -61,7 +61,13 @@ export class ImageStore {
   }
 
   static async open(dir: string, clock: Clock): Promise<ImageStore> {
-    const blobs = await BlobFolder.open(dir, clock);
+    const blobs = await BlobFolder.open(dir, clock).catch((cause: unknown) => {
+      if (!["EACCES", "EROFS", "ENOENT"].some((code) => hasCode(cause, code))) throw cause;
+      throw new Error(
+        `Cannot keep images in ${dir}: ${errorText(cause)}; without root, set XDG_DATA_HOME to a folder that you may write`,
+        { cause },
+      );
+    });
     try {
       await writeFile(join(dir, "oci-layout"), '{"imageLayoutVersion":"1.0.0"}', { flag: "wx" });
     } catch (error) {

@@ -10,7 +10,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { hasId, IS_LINUX, parseIdMap } from "@sagong/base/real";
+import { hasId, homeFolder, IS_LINUX, parseIdMap } from "@sagong/base/real";
 import { canMakeGroups, usesCgroupV2 } from "../cgroups/find-cgroups.js";
 import { HOST_USER } from "../host-user.js";
 import { findMissingHostRequirement, overlayProbeCommand } from "../oci/requirements.js";
@@ -119,7 +119,9 @@ export function findLeftoverContainers(nodeDir: string): readonly number[] {
 }
 
 function hostUserPrefix(): readonly string[] {
-  return ["/usr/bin/env", `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
+  // In the namespace, a lookup in /etc/passwd would find root's home.
+  const home = process.env["HOME"] ? [] : [`HOME=${homeFolder(process.env)}`];
+  return ["/usr/bin/env", ...home, `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
 }
 
 function commandSucceeds([program, ...words]: readonly [string, ...string[]]): boolean {
