@@ -1,6 +1,7 @@
 /** One scenario on the kinds of machines that people have. `npm run verify -- matrix` runs other rows. */
 import { readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describeMachine, drawMachine, QUIRKS } from "./draw-machine.js";
 import { canRunMatrix, makeKit } from "./kit.js";
 import { DIMENSIONS, nameOf, ROWS, valuesOf } from "./rows.js";
 import { runRow } from "./run-row.js";
@@ -45,4 +46,22 @@ describe("the rows of the matrix", () => {
     const runs = tableBelowHeading("A freshly booted machine").map((cells) => cells.slice(0, 2));
     expect(runs).toEqual(Object.entries(RUNS));
   });
+});
+
+describe("drawMachine()", () => {
+  const machines = Array.from({ length: 40 }, (_, index) => drawMachine(index + 1));
+
+  it("draws the same machine from the same seed", () => {
+    expect(describeMachine(drawMachine(10))).toBe(
+      "26,recent,root,pods,drop,far path=spaces ipv6=off",
+    );
+  });
+
+  it.each(Object.entries(QUIRKS))(
+    "draws each value of %s within the first 40 seeds",
+    (name, values) => {
+      const drawn = machines.map(({ quirks }) => Reflect.get(quirks, name));
+      expect(new Set(drawn)).toEqual(new Set(values));
+    },
+  );
 });

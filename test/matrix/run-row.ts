@@ -10,11 +10,36 @@ import type { Row } from "./rows.js";
 import { runScenario } from "./scenario.js";
 import { Shell } from "./shell.js";
 
-export async function runRow(
+export interface OpenedMachine {
+  readonly kit: string;
+  /** A temporary folder, which is removed with the machine. */
+  readonly folder: string;
+  readonly machine: Machine;
+  readonly outside: Machine;
+  readonly root: Shell;
+  /** Undefined if the row's user is root. */
+  readonly ordinary: OrdinaryUser | undefined;
+  /** Adds work that runs after the machine's processes have ended. */
+  readonly onClose: (end: () => unknown) => void;
+}
+
+export function runRow(
   kit: string,
   row: Row,
   report: (step: string) => void = () => {},
 ): Promise<void> {
+  return withMachine(kit, row, ({ root, ordinary }) => {
+    const user = ordinary ? new Shell(ordinary.prefix()) : root;
+    return runScenario({ row, root, user: user.withVariables(variablesOf(kit, row)), report });
+  });
+}
+
+/** Creates the row's machine, and removes it after `use`. */
+export async function withMachine<T>(
+  kit: string,
+  row: Row,
+  use: (opened: OpenedMachine) => Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(`${tmpdir()}/sagong-row-`);
   const endings: (() => unknown)[] = [() => removeTreeSync(folder)];
   try {
@@ -33,11 +58,9 @@ export async function runRow(
       mount --bind ${folder}/images /var/lib/sagong`);
     await prepareMachine(root.withVariables({ TMPDIR: folder }), kit, row);
     const ordinary = row.user === "ordinary" ? await OrdinaryUser.add(machine) : undefined;
-    endings.unshift(() => ordinary?.remove());
-    const user = (ordinary ? new Shell(ordinary.prefix()) : root).withVariables(
-      variablesOf(kit, row),
-    );
-    await runScenario({ row, root, user, report });
+    const onClose = (end: () => unknown): void => void endings.unshift(end);
+    onClose(() => ordinary?.remove());
+    return await use({ kit, folder, machine, outside: outside.machine, root, ordinary, onClose });
   } finally {
     for (const end of endings.toReversed()) await end();
   }

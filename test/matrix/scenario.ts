@@ -69,13 +69,13 @@ export async function runScenario(
  */
 export async function expectNoLeftovers(
   { root, report }: ScenarioContext,
-  use: (noteTraces: () => Promise<void>) => Promise<void>,
+  use: (noteTraces: (expected?: RegExp) => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const before = await readLeftovers(root);
   const groupsBefore = await groupsInUse(root);
   const groups: string[] = [];
-  await use(async () => {
-    assert.match((await readLeftovers(root)).join("\n"), ALWAYS_THERE);
+  await use(async (expected = ALWAYS_THERE) => {
+    assert.match((await readLeftovers(root)).join("\n"), expected);
     groups.push(...[...(await groupsInUse(root))].filter((one) => !groupsBefore.has(one)));
   });
   report("nothing left");
@@ -109,9 +109,12 @@ export async function exercisePods(
   report("service by name");
   // The static busybox's wget crashes.
   const request = String.raw`printf 'GET / HTTP/1.0\r\n\r\n' | kubectl exec -i client -- nc -w 5 web ${port}`;
-  await eventually("the service answers", async () =>
-    assert.match(await user.runOrThrow(request), new RegExp(`${PAGE}$`)),
-  );
+  // Without root, DNS cannot use port 53 of the machine's network.
+  if (row.user === "root" || row.network === "pods") {
+    await eventually("the service answers", async () =>
+      assert.match(await user.runOrThrow(request), new RegExp(`${PAGE}$`)),
+    );
+  }
   report("ingress");
   await eventually("the ingress answers", async () =>
     assert.equal(
@@ -129,7 +132,7 @@ export async function eventually<T>(what: string, attempt: () => Promise<T>): Pr
 }
 
 /** Checks that the cluster runs with the row's Node, runc and user, and not with the machine's. */
-async function assertRowApplies(row: Row, root: Shell, user: Shell): Promise<void> {
+export async function assertRowApplies(row: Row, root: Shell, user: Shell): Promise<void> {
   const agent = await root.runOrThrow("pgrep --newest --full 'sagong(.mjs)? [n]ode '");
   assert.match(
     await root.runOrThrow(`/proc/${agent}/exe --version`),
@@ -144,7 +147,7 @@ async function assertRowApplies(row: Row, root: Shell, user: Shell): Promise<voi
   assert.ok(runtime.includes(version), `the node has ${runtime}, expected runc ${version}`);
 }
 
-async function describeCluster(user: Shell): Promise<string> {
+export async function describeCluster(user: Shell): Promise<string> {
   const { stdout } = await user.run(`
     exec 2>&1
     set +e

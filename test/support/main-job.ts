@@ -9,8 +9,10 @@ const LIMIT_MS = 120_000;
 const PORT_OFFSETS = [3_300, 4_300, 5_300, 6_300, 7_300, 8_300];
 const REPLICAS = 3;
 
+type RunningCluster = Pick<LocalCluster, "dataDir" | "endpoints" | "kubeconfig">;
+
 /** Rejects unless the running cluster keeps its data and finishes the rollout. */
-export async function runMainJob(cluster: LocalCluster): Promise<void> {
+export async function runMainJob(cluster: RunningCluster, image: string = "none"): Promise<void> {
   const members = cluster.endpoints.map((endpoint) => connectStore({ endpoints: [endpoint] }));
   const client = connectCluster({ kubeconfig: cluster.kubeconfig });
   const expectRollout = (version: string): Promise<void> =>
@@ -30,12 +32,12 @@ export async function runMainJob(cluster: LocalCluster): Promise<void> {
     });
 
   try {
-    await client.apply(deploymentOf("v1"));
+    await client.apply(deploymentOf("v1", image));
     await expectRollout("v1");
     const leader = await findLeader(members);
     await members[leader.index]?.put("before", "acknowledged");
 
-    await client.apply(deploymentOf("v2"));
+    await client.apply(deploymentOf("v2", image));
     process.kill(await memberPid(cluster, leader.index), "SIGKILL");
 
     const survivor = members[(leader.index + 1) % members.length];
@@ -65,7 +67,7 @@ export async function startOnFreePorts(cluster: LocalCluster): Promise<void> {
   }
 }
 
-function deploymentOf(version: string): string {
+function deploymentOf(version: string, image: string): string {
   return `
     apiVersion: apps/v1
     kind: Deployment
@@ -76,8 +78,9 @@ function deploymentOf(version: string): string {
       template:
         metadata: { labels: { app: web } }
         spec:
+          terminationGracePeriodSeconds: 1
           containers:
-            - { name: web, image: none, command: [sh, -c, "echo ${version}; exec sleep 3600"] }
+            - { name: web, image: "${image}", command: [sh, -c, "echo ${version}; exec sleep 3600"] }
   `;
 }
 
@@ -91,7 +94,7 @@ function findLeader(members: readonly StoreClient[]): Promise<{ index: number; t
 }
 
 /** Asks `ps`, because macOS has no /proc. */
-async function memberPid(cluster: LocalCluster, index: number): Promise<number> {
+async function memberPid(cluster: RunningCluster, index: number): Promise<number> {
   const { stdout } = await run("ps", ["-A", "-ww", "-o", "pid=,args="]);
   const lines = stdout
     .split("\n")

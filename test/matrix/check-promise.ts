@@ -1,0 +1,155 @@
+/**
+ * Checks the promise for any machine: the main job runs, or the start names the cause and the cure
+ * within 10 s. In both cases, nothing is left behind. A test's cluster must run on every machine
+ * that `sagong start` accepts.
+ */
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { availableParallelism, loadavg } from "node:os";
+import { repositoryRoot } from "../support/repository-root.js";
+import { applyQuirks, type QuirkyMachine } from "./apply-quirks.js";
+import type { DrawnMachine, Quirks } from "./draw-machine.js";
+import { withMachine } from "./run-row.js";
+import {
+  describeCluster,
+  eventually,
+  exercisePods,
+  expectNoLeftovers,
+  IMAGE,
+  REGISTRY,
+  type ScenarioContext,
+} from "./scenario.js";
+
+type Stage = ScenarioContext & QuirkyMachine & DrawnMachine;
+
+const MESSAGE_LIMIT_MS = 10_000;
+
+/** The only quirks that may refuse a start or limit its pods, with their cause and their cure. */
+const EXCUSES: Readonly<Record<string, RegExp>> = {
+  "missing=ip": /no ip\b.*install iproute2/,
+  "missing=nft": /no nft\b.*install nftables/,
+  "missing=cni": /bridge.*containernetworking-plugins|no CNI plug-ins.*install containernetworking/,
+  "missing=runc": /needs runc.*install runc/,
+  "missing=perl": /needs perl.*install perl/,
+  "missing=unshare": /unshare.*util-linux/,
+  "missing=slirp4netns": /neither pasta nor slirp4netns.*install slirp4netns/,
+  "missing=wg": /no wg\b.*install wireguard-tools/,
+  "memory=192": /192 MiB of memory.*raise the limit/i,
+  "files=64": /64 open files.*ulimit -n/,
+};
+
+/** Starts a pod whose process has no variables, and is then killed like a test that hangs. */
+const KILLED_TEST = `
+  const { startCluster } = await import("sagong/testing");
+  const cluster = await startCluster();
+  const containers = [{ name: "main", image: "none", command: ["sh", "-c", "echo up; exec env -i sleep 600"] }];
+  await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "bare" }, spec: { containers } });
+  await cluster.ready("pod/bare", { timeoutMs: 120000 });
+  console.log("ready");
+  process.kill(process.pid, "SIGKILL");`;
+
+/** Resolves with a sentence that says how the promise was kept. */
+export function checkPromise(
+  kit: string,
+  drawn: DrawnMachine,
+  report: (step: string) => void = () => {},
+): Promise<string> {
+  return withMachine(kit, drawn.row, async (opened) => {
+    const stage = { ...drawn, ...(await applyQuirks(opened, drawn)), report };
+    let outcome = "";
+    await expectNoLeftovers(stage, async (noteTraces) => {
+      outcome = await useCluster(stage, () => noteTraces(/^process: .*sleep/m));
+      await killTest(stage);
+    });
+    await eventually("no temporary file is left", async () =>
+      assert.deepEqual(readdirSync(stage.temporary), []),
+    );
+    return outcome;
+  });
+}
+
+async function useCluster(stage: Stage, noteTraces: () => Promise<void>): Promise<string> {
+  const { quirks, user, report } = stage;
+  report("start");
+  const startedMs = performance.now();
+  const { code, stdout, stderr } = await user.run(startCommand(stage));
+  const tookMs = performance.now() - startedMs;
+  const said = `${stderr}${stdout}`;
+  if (code !== 0) {
+    const [first = ""] = said.split("\n").filter((line) => !/ … (?:[\d.]+ s|failed)?$/.test(line));
+    assert.ok(isExcused(first, quirks), `the first message has no cause and cure:\n${said}`);
+    const timing = `after ${(tookMs / 1000).toFixed(1)} s at load ${loadavg()[0]?.toFixed(1)}`;
+    assert.ok(tookMs <= MESSAGE_LIMIT_MS, `the message came only ${timing}`);
+    return `refused ${timing}: ${first}`;
+  }
+  try {
+    const done = await runJobs(stage, said);
+    await noteTraces();
+    report("stop");
+    await typeInShell(stage, "sagong stop");
+    return done;
+  } catch (cause) {
+    const state = await describeCluster(user);
+    await user.run("sagong stop");
+    throw new Error(`${String(cause)}\n${said}\n${state}`, { cause });
+  }
+}
+
+/** `sagong init` has no `--detach`. Its file `env` appears when the cluster is ready. */
+function startCommand({ row, quirks }: Stage): string {
+  const registry = `--insecure-registry=${REGISTRY}`;
+  if (quirks.encrypt === "no")
+    return `exec "$SHELL" -c 'sagong start --detach --network=${row.network} ${registry}'`;
+  return `setsid sagong init --encrypt --skip-token-print ${registry} >init.log 2>&1 </dev/null &
+    until [ -f .sagong/env ]; do kill -0 $! 2>/dev/null || { cat init.log; exit 1; }; sleep 0.1; done`;
+}
+
+async function runJobs(stage: Stage, said: string): Promise<string> {
+  const { row, quirks, root, user, project, report } = stage;
+  report("capacity");
+  await checkCapacity(stage);
+  const summary = await user.runOrThrow("cat init.log .sagong/log/start.log 2>/dev/null || true");
+  const hasImages = !isExcused(`${said}${summary}`, { missing: quirks.missing });
+  // `sagong init` has one member, so no other leader can be elected.
+  const hasThreeMembers = quirks.encrypt === "no";
+  if (hasThreeMembers) {
+    report("main job");
+    await root
+      .withVariables({
+        DATA: `${project}/.sagong`,
+        CLONE: repositoryRoot(),
+        NODE: process.execPath,
+      })
+      .runOrThrow(`"$NODE" "$CLONE/test/dist/matrix/main-job-program.js" "$DATA" ${IMAGE}`);
+    // The next pods have the same labels.
+    if (hasImages) await user.runOrThrow("kubectl delete deployment web --cascade=foreground");
+  }
+  if (hasImages || !hasThreeMembers) await exercisePods({ row, root, user, report }, IMAGE);
+  if (!hasThreeMembers) return "pods ran with encryption";
+  return hasImages ? "the main job ran" : "the main job ran, and the start said why images do not";
+}
+
+/** Also checks that the user's shell can load the cluster's variables. */
+async function checkCapacity(stage: Stage): Promise<void> {
+  const { memory, cpu } = stage.quirks;
+  const ask = "kubectl get nodes -o 'jsonpath={.items[0].status.allocatable}'";
+  const offered = JSON.parse(await typeInShell(stage, `. .sagong/env; cd /; ${ask}`));
+  if (memory !== "all") assert.equal(offered.memory, `${memory}Mi`);
+  if (cpu !== "all" && availableParallelism() > 1) assert.equal(offered.cpu, `${cpu}m`);
+}
+
+async function killTest({ quirks, user, installed, report }: Stage): Promise<void> {
+  report("killed test");
+  const { stdout, stderr } = await user.withVariables({ INSTALLED: installed, SCRIPT: KILLED_TEST })
+    .run(`mkdir node_modules; ln -s "$INSTALLED" node_modules/sagong
+      node --input-type=module -e "$SCRIPT" || true`);
+  if (stdout !== "ready\n") assert.ok(isExcused(stderr, { files: quirks.files }), stderr);
+}
+
+function typeInShell({ user }: Stage, line: string): Promise<string> {
+  return user.withVariables({ LINE: line }).runOrThrow('exec "$SHELL" -c "$LINE"');
+}
+
+function isExcused(message: string, quirks: Partial<Quirks>): boolean {
+  return Object.entries(quirks).some((pair) => EXCUSES[pair.join("=")]?.test(message));
+}
