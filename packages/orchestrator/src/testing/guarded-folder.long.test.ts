@@ -32,13 +32,15 @@ const isAlive = (pid: number): boolean => identifyProcess(pid) !== undefined;
 
 /**
  * Starts a pod's process as the process runtime does. That process starts a child in a separate
- * session.
+ * session, and two processes without variables: a child in a separate session, and an orphan.
  */
 async function startPod(folder: string): Promise<number[]> {
   const script = `
-    const { spawn } = require("node:child_process");
+    const { execSync, spawn } = require("node:child_process");
     const daemon = spawn("sleep", ["600"], { detached: true, stdio: "ignore" });
-    daemon.once("spawn", () => console.log(process.pid + " " + daemon.pid));
+    const bare = spawn("/bin/sleep", ["600"], { detached: true, stdio: "ignore", env: {} });
+    const orphan = execSync("/bin/sleep 600 >/dev/null 2>&1 & echo $!", { env: {} });
+    console.log([process.pid, daemon.pid, bare.pid, Number(orphan)].join(" "));
     setInterval(() => {}, 1000);
   `;
   const pod = spawn(process.execPath, ["-e", script], {

@@ -21,9 +21,10 @@ export interface SelfCleaningFolder {
 
 /**
  * The guard's script. Finds pods' host processes and their children by the root folder in their
- * environment. Finds containers that run from images by their control groups. On systems without
- * /proc (macOS), finds each container's parent shell by its command line, and kills the shell's
- * process group. The script kills twice, because a process may have been just starting.
+ * environment. A process may have cleared its environment, so the process groups and descendants of
+ * the found ones count too. Finds containers that run from images by their control groups. On
+ * systems without /proc (macOS), finds each container's parent shell by its command line, and kills
+ * the shell's process group. The script kills twice, because a process may have been just starting.
  */
 const GUARD = `${REMOVE_TREE_SHELL}
 trap '' HUP INT TERM
@@ -31,13 +32,19 @@ read -r _
 groups() {
   cat "$1"/*/runtime/groups "$1"/*/runtime/oci/groups 2>/dev/null
 }
+with_family() {
+  while read -r pid; do
+    echo "$pid -$pid"
+    for child in $(cat /proc/"$pid"/task/*/children 2>/dev/null); do echo "$child" | with_family; done
+  done
+}
 processes() {
   if [ -e /proc/self/environ ]; then
     # A newline in the path would split the pattern, and its first part would match other folders.
     mark=$(printf 'SAGONG_ROOT=%s/' "$1" | tr '\\n' '?')
     for file in $(grep -lsF "/\${1##*/}/" /proc/[0-9]*/environ); do
       tr '\\n\\0' '?\\n' <"$file" | grep -qF "$mark" && echo "$file"
-    done | sed 's|[^0-9]||g'
+    done | sed 's|[^0-9]||g' | with_family
     groups "$1" | while read -r group; do
       find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null
     done
