@@ -35,7 +35,7 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
   };
   return {
     resolve: (folder, path) =>
-      /^~(?:$|[\\/])/.test(path) ? join(homeFolder({}), path.slice(1)) : resolve(folder, path),
+      /^~(?:$|[\\/])/.test(path) ? join(homeFolder(), path.slice(1)) : resolve(folder, path),
     folderOf: (path) => resolve(path === STDIN ? "." : dirname(path)),
     text: (path) => decode(withReadableComments(read(path)), path),
     documents: (path) => parseSourceDocuments(decode(read(path), path), path),

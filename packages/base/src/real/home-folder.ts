@@ -2,10 +2,10 @@ import { homedir } from "node:os";
 import { errorText } from "../logger.js";
 
 /**
- * The user's home folder, which may not exist. A user without `HOME` and without an entry in
- * /etc/passwd gets the root folder, as in Docker.
+ * The user's home folder, which may not exist. Without `HOME` in `env`, this process's own counts.
+ * A user without `HOME` and without an entry in /etc/passwd gets the root folder, as in Docker.
  */
-export function homeFolder(env: Readonly<Record<string, string | undefined>>): string {
+export function homeFolder(env: Readonly<Record<string, string | undefined>> = {}): string {
   try {
     return env["HOME"] || homedir() || "/";
   } catch (error) {

@@ -120,8 +120,8 @@ export function findLeftoverContainers(nodeDir: string): readonly number[] {
 
 function hostUserPrefix(): readonly string[] {
   // In the namespace, a lookup in /etc/passwd would find root's home.
-  const home = process.env["HOME"] ? [] : [`HOME=${homeFolder(process.env)}`];
-  return ["/usr/bin/env", ...home, `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
+  const home = `HOME=${homeFolder()}`;
+  return ["/usr/bin/env", home, `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
 }
 
 function commandSucceeds([program, ...words]: readonly [string, ...string[]]): boolean {
