@@ -21,6 +21,7 @@
  * - three versions of Node, from conda-forge, and a cable with a delay, for the matrix;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and
  *   etcd;
+ * - Wine, with Node for Windows from conda-forge, and the native modules' builds for Windows;
  * - the last release of Sagong, for tests of upgrades.
  *
  * Programs from conda-forge (with `micromamba`), packages from npm and the release from the history
@@ -34,6 +35,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -90,6 +92,7 @@ const DEBIAN = {
   tcpdump: "tcpdump",
   unzip: "unzip",
   wg: "wireguard-tools wireguard-go",
+  wine: "wine wine64",
   wirefilter: "vde-wirefilter vde-switch",
   zsh: "zsh",
   "/usr/include/fuse3/fuse.h": "libfuse3-dev",
@@ -106,6 +109,12 @@ const SERVICE_POLICY = "/usr/sbin/policy-rc.d";
  */
 const MODULES = { "client-node": "@kubernetes/client-node@1.4.0", etcd3: "etcd3@1.1.2" };
 
+/** The other native modules have all platforms in one package. */
+const WINDOWS_MODULES = [
+  "@node-rs/crc32-win32-x64-msvc",
+  "@msgpackr-extract/msgpackr-extract-win32-x64",
+];
+
 // Another process, so that it downloads while this one waits for Debian's packages.
 const conda = once(
   spawn(process.execPath, [`${root}scripts/lib/install-conda-tools.mjs`, tools], {
@@ -115,23 +124,31 @@ const conda = once(
 );
 installDebian();
 installKubectl();
-for (const [name, npmPackage] of Object.entries(MODULES)) installModule(name, npmPackage);
+for (const [name, npmPackage] of Object.entries(MODULES)) installModule(name, [npmPackage]);
+// npm installs packages of another platform only by force.
+installModule("windows-modules", ["--force", ...WINDOWS_MODULES.map(withLockedVersion)]);
 await installRelease(tools);
 const [condaCode] = await conda;
 if (condaCode !== 0) process.exitCode = 1;
 
 /**
  * @param {string} name
- * @param {string} npmPackage
+ * @param {readonly string[]} args packages and flags for npm
  */
-function installModule(name, npmPackage) {
+function installModule(name, args) {
   const folder = `${tools}/${name}`;
   if (existsSync(`${folder}/package-lock.json`)) return;
   console.log(`Installing ${name} …`);
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/package.json`, '{ "private": true }\n');
-  const words = ["install", "--no-fund", "--no-audit", "--loglevel=error", npmPackage];
+  const words = ["install", "--no-fund", "--no-audit", "--loglevel=error", ...args];
   execFileSync("npm", words, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+}
+
+/** @param {string} name */
+function withLockedVersion(name) {
+  const { packages } = JSON.parse(readFileSync(`${root}package-lock.json`, "utf8"));
+  return `${name}@${packages[`node_modules/${name}`].version}`;
 }
 
 function installDebian() {

@@ -12,9 +12,10 @@ const child = spawn(
   { stdio: "inherit" },
 );
 // Ctrl-C in a terminal reaches the child directly. A signal that was sent only to this process does
-// not, so it is forwarded. Receiving a signal twice is harmless.
+// not, so it is forwarded. Receiving a signal twice is harmless. On Windows, signals come only from
+// the terminal, and forwarding one would kill the child.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
-  process.on(signal, () => child.kill(signal));
+  process.on(signal, () => process.platform === "win32" || child.kill(signal));
 }
 // npm runs this script in a shell that does not forward signals. Therefore the cluster stops when
 // that shell ends.

@@ -135,6 +135,22 @@ const EXEMPTIONS: readonly {
   { use: /innerHTML|insertAdjacentHTML/i, files: {} },
 ];
 
+/** The store, the control plane and the clients, which also run on Windows. */
+const PORTABLE_CODE =
+  /^packages\/(?:base|rpc|raft|kv|api|client|apiserver|scheduler|controllers|insight|mcp|operator)\/(?!.*\/testing\/)/;
+
+/** Portable files that start a program or read /proc, with the reason why none of them needs it. */
+const OPTIONAL_SYSTEM_USES: Readonly<Record<string, string>> = {
+  "base/src/real/id-maps.ts": "a system without /proc has no maps",
+  "base/src/real/log-stalls.ts": "adds a detail to a warning",
+  "base/src/real/mount-table.ts": "Sagong mounts nothing without /proc",
+  "base/src/real/process-metrics.ts": "these metrics are left out",
+  "base/src/real/raise-priority.ts": "only for the proxy of a node",
+  "base/src/real/terminal/foreground.ts": "the process then counts as in the foreground",
+  "client/src/rest/exec-plugin.ts": "the program that the user's kubeconfig names",
+  "client/src/session/run-for-output.ts": "helm, git and ssh, for commands that ask for them",
+};
+
 const COMMAND_CODE =
   /^packages\/(?:apps|cli|insight|client\/src\/session|base\/src\/real\/terminal|orchestrator\/src\/(?:archive|in-container|service))\//;
 const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
@@ -158,6 +174,30 @@ describe("tidy", () => {
       }
     }
     expect(faults).toEqual([]);
+  });
+
+  it("only base/src/real/platform asks for the operating system", () => {
+    const asks =
+      /\bprocess\.platform\b|import \{[^}]*\b(?:platform|type(?! \w))\b[^}]*\} from "node:os"/;
+    expect(
+      sources.filter((path) => asks.test(read(path))),
+      "import IS_LINUX, IS_MACOS or IS_WINDOWS from @sagong/base/real",
+    ).toEqual(["packages/base/src/real/platform/platform.ts"]);
+  });
+
+  it("the store, the control plane and the clients need no shell, no /proc and no other program", () => {
+    const portable = sources.filter(
+      (path) => PORTABLE_CODE.test(path) && !path.includes("/real/platform/"),
+    );
+    const uses = /^import (?!type).*"node:child_process"|["`]\/proc\//m;
+    expect(portable.filter((path) => uses.test(read(path)))).toEqual(
+      Object.keys(OPTIONAL_SYSTEM_USES).map((path) => `packages/${path}`),
+    );
+    const renames = /import \{[^}]*\brename(?:Sync)?\b[^}]*\} from "node:fs/;
+    expect(
+      portable.filter((path) => renames.test(read(path))),
+      "use renamePath(), which waits for other readers on Windows",
+    ).toEqual([]);
   });
 
   it("only listed files print unescaped text or the values of secrets", () => {

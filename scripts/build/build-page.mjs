@@ -4,11 +4,12 @@
  * when they are needed.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const source = `${root}packages/console/src/page`;
+const source = join(root, "packages/console/src/page");
 const folder = `${root}packages/console/dist/page`;
 
 /**
@@ -26,7 +27,8 @@ export async function buildPage() {
     // used code is bundled.
     treeshake: {
       moduleSideEffects: (id) =>
-        id.startsWith(source) || !(id.startsWith(`${root}packages/`) || id.includes("/lucide-")),
+        id.startsWith(source) ||
+        !(id.startsWith(join(root, "packages/")) || id.includes(`${sep}lucide-`)),
     },
     resolve: {
       conditionNames: ["sagong-source", "browser", "import", "default"],

@@ -46,6 +46,7 @@ const ENVIRONMENTS = {
   "nodejs=20.20.2": "node-20",
   "nodejs=24.16.0": "node-24",
   "nodejs=26.10.0": "node-26",
+  "nodejs=22.22.2": "node-windows",
 };
 
 const [tools] = process.argv.slice(2);
@@ -99,7 +100,10 @@ function installPrograms(name, programs) {
 function createEnvironment(name, folder) {
   rmSync(folder, { recursive: true, force: true });
   const channel = ["--override-channels", "--channel", "conda-forge"];
-  execFileSync("micromamba", ["create", "--yes", "--quiet", "--prefix", folder, ...channel, name], {
+  // Wine has its own C library, which is all that Node for Windows depends on.
+  const platform = folder.endsWith("-windows") ? ["--platform", "win-64", "--no-deps"] : [];
+  const words = ["create", "--yes", "--quiet", "--prefix", folder, ...channel, ...platform, name];
+  execFileSync("micromamba", words, {
     stdio: ["ignore", "ignore", "inherit"],
   });
 }

@@ -5,6 +5,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -33,7 +34,7 @@ export function install({ tools = true } = {}) {
   const command = existsSync(installed) ? ["install", "--no-save"] : ["ci"];
   const quietly = ["--no-fund", "--no-audit", "--loglevel=error"];
   runStep("Installing dependencies", [
-    "npm",
+    ...npmCommand(),
     ...command,
     ...quietly,
     ...(tools ? [] : ["--omit=dev"]),
@@ -54,6 +55,16 @@ export function build(projects = [], { checksTypes = true } = {}) {
     [node, tsc, "-b", ...projects, ...(checksTypes ? [] : ["--noCheck"])],
     ...scripts.map((script) => /** @type {[string, string]} */ ([node, script])),
   );
+}
+
+/**
+ * On Windows `npm` is a batch file, which only a shell can start. Node's installation has the script
+ * behind it.
+ * @returns {[string, ...string[]]}
+ */
+function npmCommand() {
+  if (process.platform !== "win32") return ["npm"];
+  return [process.execPath, join(process.execPath, "../node_modules/npm/bin/npm-cli.js")];
 }
 
 function checkNode() {

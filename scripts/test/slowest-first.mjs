@@ -15,6 +15,7 @@ const SLOWEST = [
   "packages/kv/test/stored-index.test.ts",
   "test/main-job.test.ts",
   "test/package/package.test.ts",
+  "test/windows/wine.test.ts",
   "test/store/chaos-network.test.ts",
   "test/package/upgrade.test.ts",
   "test/package/readme.test.ts",

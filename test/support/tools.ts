@@ -32,9 +32,11 @@ export type Tool =
   | "script"
   | "skopeo"
   | "slirp4netns"
+  | "wine"
   | "wirefilter"
   | "zsh"
   | `node-${20 | 24 | 26}/bin/node`
+  | "node-windows/node.exe"
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`
   | "wg";

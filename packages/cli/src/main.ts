@@ -77,7 +77,7 @@ if (io.isErrTerminal) {
   process.on("uncaughtException", crash).on("exit", () => io.statusLine?.erase());
 }
 const load = COMMANDS.get(name);
-const obstacle = unsupportedPlatformError(name, PLATFORM, args);
+const obstacle = unsupportedPlatformError(name, PLATFORM);
 if (obstacle !== undefined) {
   printError(io, `sagong ${name}: ${obstacle}`);
   process.exitCode = EXIT_FAILURE;

@@ -3,10 +3,12 @@
  * or a temporary folder with ports and pod addresses that the system chooses.
  */
 import { resolve } from "node:path";
+import { IS_WINDOWS } from "@sagong/base/real";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import { HOST_PROCESS_POLICIES, type RequestedRuntime } from "@sagong/node/runtime";
 import type { Controller } from "@sagong/operator";
 import { type OptionNames, unknownOptionMessage } from "./known-options.js";
+import { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
 import { claimPodRange } from "./layout/claim-pod-range.js";
 import {
@@ -32,7 +34,7 @@ export interface ClusterSettings {
    * folder.
    */
   readonly members?: number;
-  /** Number of nodes. Default: the number at the folder's last start, or 1 for a new folder. */
+  /** Number of nodes. Default: the number at the folder's last start, or 1 for a new folder. On Windows, that node is simulated. */
   readonly nodes?: number;
   /**
    * Nodes whose pods become ready without running: their number, or an object with `count`, `capacity`, `labels` and
@@ -108,16 +110,21 @@ export async function claimLocation(
     throw new ClusterError('--host-processes never: expected containers: "images" as well');
   const why = containers === "images" ? missingForImages({ isSingle: true }) : undefined;
   if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
-  return dataDir === undefined
+  const location = await (dataDir === undefined
     ? temporaryLocation(settings, env)
-    : permanentLocation(resolve(dataDir), settings);
+    : permanentLocation(resolve(dataDir), settings));
+  if (IS_WINDOWS && settings.nodes === undefined && settings.simulatedNodes === undefined) {
+    const message = `Pods become ready here without running; ${PODS_NEED_WSL}. To hide this warning, set simulatedNodes.`;
+    process.emitWarning(message, "SagongWarning");
+  }
+  return location;
 }
 
 async function permanentLocation(
   dataDir: string,
   {
     members = recordedMembers(dataDir) ?? 1,
-    nodes = readNodeCount(dataDir) ?? 1,
+    nodes = readNodeCount(dataDir),
     simulatedNodes = recordedSimulatedNodes(dataDir),
     portOffset = 0,
     refillMembers,
@@ -135,8 +142,7 @@ async function permanentLocation(
   const options = {
     dataDir,
     members,
-    nodes,
-    simulatedNodes: simulationOf(simulatedNodes),
+    ...chooseNodes(nodes, simulationOf(simulatedNodes)),
     portOffset,
     refillMembers,
     runtimeConfig,
@@ -155,7 +161,7 @@ async function permanentLocation(
 async function temporaryLocation(
   {
     members = 1,
-    nodes = 1,
+    nodes: wanted,
     simulatedNodes: simulated,
     portOffset,
     runtimeConfig,
@@ -174,7 +180,7 @@ async function temporaryLocation(
       `--port-offset ${portOffset}: expected --data-dir as well; without it, the system chooses the ports`,
     );
   }
-  const simulatedNodes = simulationOf(simulated);
+  const { nodes, simulatedNodes } = chooseNodes(wanted, simulationOf(simulated));
   checkClusterOptions({
     members,
     nodes,
@@ -199,7 +205,7 @@ async function temporaryLocation(
     const network: NetworkRecord | undefined = services
       ? { kind: "host", serviceIps: await claim(), loadBalancerIps: await claim() }
       : undefined;
-    const folder = await openSelfCleaningFolder(env);
+    const folder = await openSelfCleaningFolder(env, { hasPods: nodes > 0 });
     taken.push(() => folder.remove());
     // Tests must behave the same everywhere, and need an image registry only if they ask for images.
     const kind = containers === "images" ? "oci" : "process";

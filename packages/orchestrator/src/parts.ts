@@ -65,6 +65,7 @@ export {
   PROXY_MODES,
   type Protection,
 } from "./layout/options.js";
+export { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.js";
 export {
   claimDevFolder,
   emptyDevFolder,

@@ -4,7 +4,7 @@
  * still loads code per command. Small libraries of plain JavaScript are included.
  */
 import { createHash } from "node:crypto";
-import { resolve } from "node:path";
+import { join, resolve, sep } from "node:path";
 import { rolldown } from "rolldown";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
 import { packageOf } from "./libraries.mjs";
@@ -39,7 +39,7 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     // Sagong's modules have no side effects when they are loaded. Therefore a command loads only
     // the code that it uses, not everything in the same `index.ts`. As a result, `sagong node`
     // loads half as much code, and `sagong kv` a sixth.
-    treeshake: { moduleSideEffects: (id) => !id.startsWith(`${root}packages/`) },
+    treeshake: { moduleSideEffects: (id) => !id.startsWith(join(root, "packages/")) },
     resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
   };
   const bundle = await rolldown({
@@ -120,7 +120,7 @@ async function planFiles(bundle, options) {
 
 /** @param {string} root @returns {import("rolldown").Plugin} */
 function commitPlugin(root) {
-  const versions = `${root}packages/base/src/versions.ts`;
+  const versions = /[\\/]base[\\/]src[\\/]versions\.ts$/;
   return {
     name: "commit",
     transform: {
@@ -191,7 +191,10 @@ function lazyEntriesPlugin(root) {
         if (kind !== "dynamic-import") return null;
         const entry = await this.resolve(source, importer);
         if (!entry) return null;
-        const id = `${root}packages/lazy-${source.replace("@sagong/", "").replaceAll("/", "-")}.js`;
+        const id = join(
+          root,
+          `packages/lazy-${source.replace("@sagong/", "").replaceAll("/", "-")}.js`,
+        );
         entries.set(id, entry.id);
         return id;
       },
@@ -210,7 +213,7 @@ function lazyEntriesPlugin(root) {
  * @returns {import("rolldown").Plugin}
  */
 function requiredBuiltinsPlugin(root) {
-  const prefix = `${root}packages/builtin-`;
+  const prefix = join(root, "packages/builtin-");
   return {
     name: "required-builtins",
     resolveId: {
@@ -249,7 +252,7 @@ function tidyOutputPlugin() {
  * @param {{ name: string, moduleIds: readonly string[] }} chunk
  */
 function chunkName({ name, moduleIds }) {
-  const last = moduleIds.at(-1) ?? "";
+  const last = (moduleIds.at(-1) ?? "").replaceAll(sep, "/");
   const [, owner] = /\/packages\/([^/]+)\/src\/index\.ts$/.exec(last) ?? [];
   return owner ?? packageOf(last)?.replaceAll(/[@/]+/g, "-").replace(/^-/, "") ?? name;
 }

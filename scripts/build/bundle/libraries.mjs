@@ -10,7 +10,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
  * @property {ReadonlySet<string>} notices Its licence files, and further copyright lines of its code.
  */
 
-const LIBRARY_FOLDER = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)(?=\/)/;
+const LIBRARY_FOLDER = /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)(?=[\\/])/;
 
 /**
  * The library that a module's path belongs to; undefined for Sagong's own modules.

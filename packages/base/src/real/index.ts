@@ -10,15 +10,18 @@ export { memoryLimitBytes } from "./memory-limit.js";
 export { logStalls } from "./log-stalls.js";
 export { installCommand } from "./install-command.js";
 export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.js";
-export { exitWithNpm } from "./exit-with-npm.js";
+export { exitWithNpm } from "./platform/exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
 export { IS_LINUX, IS_MACOS, IS_WINDOWS, PLATFORM } from "./platform/platform.js";
-export { makeFolders, syncFolder } from "./platform/folders.js";
+export { makeFolders, syncFile, syncFolder } from "./platform/folders.js";
 export { type MountEntry, mountsBelow, parseMountTable, readMountInfo } from "./mount-table.js";
 export { checkNoMounts, REMOVE_TREE_SHELL, removeTree, removeTreeSync } from "./remove-tree.js";
 export { readStream } from "./read-stream.js";
 export { waitForDrain } from "./wait-for-drain.js";
 export { replaceFile, replaceFileDurably } from "./platform/replace-file.js";
+export { renamePath, renamePathSync } from "./platform/rename-path.js";
+export { pollPipeEnd } from "./platform/poll-pipe-end.js";
+export { homeFoldersOf } from "./platform/home-folders.js";
 export { DirectFile } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";
 export { SocketWriter } from "./socket-writer.js";
@@ -31,6 +34,8 @@ export {
   identifyProcess,
   isSameProcess,
   type ProcessIdentity,
+  requestChildStop,
+  requestStop,
   signalProcess,
 } from "./platform/process-identity.js";
 export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./process-metrics.js";

@@ -12,14 +12,14 @@ import {
   fstatSync,
   mkdirSync,
   openSync,
-  renameSync,
   writeSync,
 } from "node:fs";
-import { readdir, rename, unlink } from "node:fs/promises";
+import { readdir, unlink } from "node:fs/promises";
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { type Clock, errorText } from "@sagong/base";
+import { renamePathSync, renamePath } from "./platform/rename-path.js";
 
 export interface LogFileRotation {
   /** Maximum size of a file. A line that would exceed it starts a new file. */
@@ -83,7 +83,7 @@ export class RotatingLogFile {
   }
 
   #rotate(rotation: LogFileRotation): void {
-    renameSync(this.#path, this.#rotatedPath(rotation));
+    renamePathSync(this.#path, this.#rotatedPath(rotation));
     const next = openSync(this.#path, "a", FILE_MODE);
     closeSync(this.#fd);
     this.#fd = next;
@@ -139,6 +139,6 @@ export class RotatingLogFile {
 async function compress(path: string): Promise<void> {
   const target = createWriteStream(`${path}.gz.tmp`, { mode: FILE_MODE });
   await pipeline(createReadStream(path), createGzip(), target);
-  await rename(`${path}.gz.tmp`, `${path}.gz`);
+  await renamePath(`${path}.gz.tmp`, `${path}.gz`);
   await unlink(path);
 }

@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { SIMULATED } from "@sagong/api/extensions";
 import { browserPortOf, formatCount } from "@sagong/base";
+import { IS_WINDOWS } from "@sagong/base/real";
 import {
   type Io,
   PLAIN,
@@ -22,6 +23,7 @@ import {
   HOST,
   missingForImages,
   OWN_ADDRESS,
+  PODS_NEED_WSL,
   privilegedPortCommand,
 } from "@sagong/orchestrator/parts";
 
@@ -100,6 +102,7 @@ function missingRoutesHint({
 
 /** Names the container runtime in use, and says how to switch to the other runtime. */
 function containersText(layout: ClusterLayout, isSingle: boolean): string {
+  if (IS_WINDOWS) return `none; ${PODS_NEED_WSL}`;
   const { kind, endpoint, hostProcesses } = layout.containerRuntime;
   if (kind === "cri") return `from their images, by ${endpoint ?? "containerd"}`;
   const obstacle = kind === "process" ? undefined : missingForImages({ isSingle });

@@ -10,6 +10,7 @@ import {
   checkLimits,
   checkNamespaceFlags,
   checkPodNetworks,
+  chooseNodes,
   claimAddresses,
   claimDataDir,
   ClusterError,
@@ -188,6 +189,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     checkLimits({ isSingle, members });
     if (restoreFrom !== undefined)
       await restoreNewCluster(restoreFrom, { ...options, networkKind }, io);
+    const chosenNodes = chooseNodes(rest.nodes ?? readNodeCount(dataDir), simulatedNodes);
     const kind = networkKind ?? recordedNetwork(options.dataDir)?.kind;
     if (kind !== "pods" && options.advertiseAddress !== undefined)
       throw new ClusterError(ADDRESS_NEEDS_POD_NETWORK);
@@ -215,7 +217,6 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     let releaseAddresses: (() => void) | undefined;
     try {
       releaseAddresses = await claimAddresses(dataDir, portOffset);
-      const remembered = rest.nodes === undefined ? readNodeCount(options.dataDir) : undefined;
       const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
         : runProcesses;
@@ -228,8 +229,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       ): Promise<boolean> => {
         const planned = clusterLayout({
           ...options,
-          nodes: remembered ?? nodes,
-          simulatedNodes,
+          ...chosenNodes,
           network: recordedNetwork(options.dataDir),
           advertiseAddress,
           isInNamespace,

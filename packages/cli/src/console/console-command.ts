@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import { hasCode } from "@sagong/base";
-import { IS_MACOS, realClock } from "@sagong/base/real";
+import { IS_MACOS, IS_WINDOWS, realClock } from "@sagong/base/real";
 import { aborted, type Command, EXIT_OK, type Io } from "@sagong/base/terminal";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import {
@@ -119,9 +119,15 @@ async function printAddressOnEnter(
  * machines without a display.
  */
 function openBrowser(address: string, { env }: Pick<Io, "env">): void {
-  if (!IS_MACOS && !env["DISPLAY"] && !env["WAYLAND_DISPLAY"]) return;
-  const program = IS_MACOS ? "open" : "xdg-open";
-  const child = spawn(program, [address], { detached: true, stdio: "ignore" });
+  const [program, ...args] = urlOpener(env);
+  if (program === undefined) return;
+  const child = spawn(program, [...args, address], { detached: true, stdio: "ignore" });
   child.on("error", () => {}); // Without this program, the user opens the printed address.
   child.unref();
+}
+
+function urlOpener(env: Io["env"]): readonly string[] {
+  if (IS_MACOS) return ["open"];
+  if (IS_WINDOWS) return ["rundll32", "url.dll,FileProtocolHandler"];
+  return env["DISPLAY"] || env["WAYLAND_DISPLAY"] ? ["xdg-open"] : [];
 }

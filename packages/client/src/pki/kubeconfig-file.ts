@@ -2,8 +2,8 @@
  * Writes kubeconfigs with embedded certificates. Only Sagong edits the components' kubeconfigs.
  * Users may add their own namespace, contexts and users to the admin's kubeconfig.
  */
-import { existsSync, readFileSync, renameSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { existsSync, readFileSync } from "node:fs";
+import { renamePathSync, replaceFile } from "@sagong/base/real";
 import { errorText } from "@sagong/base";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { type Document, isMap, isSeq, stringify, type YAMLMap } from "yaml";
@@ -57,7 +57,7 @@ export function renewKubeconfig(
     text = updateKubeconfigText(readFileSync(path, "utf8"), file);
   } catch (error) {
     const aside = `${path}.damaged`;
-    renameSync(path, aside);
+    renamePathSync(path, aside);
     writeKubeconfig(path, file);
     const [why] = errorText(error).split("\n");
     say(

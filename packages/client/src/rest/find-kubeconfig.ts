@@ -4,9 +4,9 @@
  * a pod, that pod's cluster is used. An error ends the search: the next place has another cluster.
  */
 import { accessSync, existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
-import { createProxySelector, type Environment } from "@sagong/base/real";
+import { createProxySelector, type Environment, homeFoldersOf } from "@sagong/base/real";
 import { checkConflicts, chooseContext, type ChosenContext, usesTls } from "./choose-context.js";
 import { execConfigOf } from "./exec-config.js";
 import { inClusterConfig } from "./in-cluster-config.js";
@@ -55,12 +55,12 @@ export function kubeconfigPaths({
   if (kubeconfig !== undefined) return [kubeconfig];
   const list = env["KUBECONFIG"] ?? "";
   if (list !== "") {
-    const named = list.split(":").filter((path) => path !== "");
+    const named = list.split(delimiter).filter((path) => path !== "");
     const existing = named.filter(mayExist);
     return existing.length > 0 ? existing : named.slice(0, 1); // The error names this file.
   }
-  const home = env["HOME"];
-  const usual = [FOLDER_KUBECONFIG, ...(home === undefined ? [] : [join(home, ".kube", "config")])];
+  const inHomes = homeFoldersOf(env).map((home) => join(home, ".kube", "config"));
+  const usual = [FOLDER_KUBECONFIG, ...inHomes];
   // A place counts only if its folder is visible: the working folder may belong to another user.
   return usual.filter((path) => existsSync(`${dirname(path)}/`) && mayExist(path)).slice(0, 1);
 }

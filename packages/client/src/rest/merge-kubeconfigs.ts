@@ -2,6 +2,7 @@
  * Parses kubeconfig files and merges them by the rules of client-go's `clientcmd`.
  * Unknown fields are ignored, and null or "" means "not set".
  */
+import { delimiter } from "node:path";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText, isRecord } from "@sagong/base";
 import { type Decoded, decodeFields } from "./decode-fields.js";
@@ -54,7 +55,7 @@ export function mergeKubeconfigs(
     checkEntries(...contexts.values(), ...clusters.values(), ...users.values());
   const lastFirst = files.toReversed();
   return {
-    path: paths.join(":"),
+    path: paths.join(delimiter),
     currentContext: files.map((file) => file.currentContext).find(Boolean),
     contexts: new Map(lastFirst.flatMap((file) => [...file.contexts])),
     clusters: new Map(lastFirst.flatMap((file) => [...file.clusters])),

@@ -1,9 +1,9 @@
 /** LevelDB (classic-level) in folders of Node's file system. */
 import { existsSync } from "node:fs";
-import { link, mkdir, open, readdir, readFile, rename, rm, stat, truncate } from "node:fs/promises";
+import { link, mkdir, readdir, readFile, rm, stat, truncate } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { IS_LINUX } from "@sagong/base/real";
+import { IS_LINUX, renamePath, syncFile, syncFolder } from "@sagong/base/real";
 import type * as Library from "classic-level";
 import { BackendError } from "./backend-error.js";
 import type {
@@ -38,10 +38,10 @@ export const levelDatabases: Databases = {
   open: openDatabase,
   logBytes: (dir) => sizeOfFiles(dir, ".log"),
   exists: async (dir) => existsSync(dir),
-  rename,
+  rename: renamePath,
   remove: (dir) => rm(dir, { recursive: true, force: true }),
   syncContents,
-  syncNames: (dir) => syncPath(dirname(dir)),
+  syncNames: (dir) => syncFolder(dirname(dir)),
   files: nodeDatabaseFiles,
   deviceReads: () => (IS_LINUX ? process.resourceUsage().fsRead : undefined),
 };
@@ -111,7 +111,7 @@ async function truncateLog(dir: string): Promise<void> {
     }
     await runWithLock(dir, async () => {
       await truncate(path, end);
-      await syncPath(path);
+      await syncFile(path);
     });
   }
 }
@@ -206,15 +206,6 @@ async function sizeOfFiles(dir: string, ending: string): Promise<number> {
 
 /** Syncs all files of a folder and their names. Nobody may write to the folder. */
 async function syncContents(dir: string): Promise<void> {
-  for (const name of await readdir(dir)) await syncPath(join(dir, name));
-  await syncPath(dir);
-}
-
-async function syncPath(path: string): Promise<void> {
-  const file = await open(path, "r");
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  for (const name of await readdir(dir)) await syncFile(join(dir, name));
+  await syncFolder(dir);
 }

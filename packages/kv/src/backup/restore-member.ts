@@ -5,10 +5,10 @@
  *
  *     backup ──complete?──▶ <data-dir>.restoring ──all on disk──▶ <data-dir>
  */
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Clock } from "@sagong/base";
-import { syncFolder } from "@sagong/base/real";
+import { renamePath, syncFolder } from "@sagong/base/real";
 import type { Entry, HardState } from "@sagong/raft";
 import { AuthRecords } from "../auth/auth-records.js";
 import type { StateMedium } from "../backend/state-medium.js";
@@ -99,7 +99,7 @@ export async function restoreMember(
     };
     const start = { ...NEW_LOG, identity };
     const restored = await writeMemberData(nodeMemberDisk(place), contents, { ...options, start });
-    await rename(place, dataDir);
+    await renamePath(place, dataDir);
     await syncFolder(dirname(dataDir));
     return restored;
   } catch (error) {

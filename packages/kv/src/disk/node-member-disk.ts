@@ -15,10 +15,10 @@
  * process ends for any reason.
  */
 import { existsSync } from "node:fs";
-import { open, readFile, rename, stat, statfs } from "node:fs/promises";
+import { open, readFile, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorText, hasCode, reserveBytesOf } from "@sagong/base";
-import { makeFolders, diskSpace, syncFolder } from "@sagong/base/real";
+import { diskSpace, makeFolders, renamePath, syncFolder } from "@sagong/base/real";
 import { nodeLogFiles } from "@sagong/raft";
 import { FILE_BYTES_MAX } from "../backend/block-files.js";
 import { DiskBudget, type DiskMeasurement } from "../backend/disk-budget.js";
@@ -205,6 +205,6 @@ async function writeDurably(path: string, text: string): Promise<void> {
   } finally {
     await file.close();
   }
-  await rename(temporary, path);
+  await renamePath(temporary, path);
   await syncFolder(dirname(path));
 }

@@ -35,7 +35,7 @@ export async function useWalDir({ usual, wanted, isKnown }: WalDirOptions): Prom
     );
   }
   await makeFolders(dirname(usual));
-  await symlink(target, usual);
+  await symlink(target, usual, "junction"); // Other links need a privilege on Windows.
   await syncFolder(dirname(usual));
 }
 

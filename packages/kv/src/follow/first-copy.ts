@@ -3,10 +3,10 @@
  * of the data directory and then renamed, so a member that is killed before that starts again.
  */
 import { existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { makeFolders, syncFolder } from "@sagong/base/real";
+import { makeFolders, renamePath, syncFolder } from "@sagong/base/real";
 import { restoreMember } from "../backup/restore-member.js";
 import type { StoreContents } from "../backup/snapshot-contents.js";
 import { EtcdError } from "../client/etcd-error.js";
@@ -48,7 +48,7 @@ export async function makeFirstCopy(
     const { revision, versions } = await source.withSnapshot(signal, (contents) =>
       restoreMember(withFullTtls(contents), options),
     );
-    await rename(join(copy, "member"), member);
+    await renamePath(join(copy, "member"), member);
     await syncFolder(dataDir);
     await rm(copy, { recursive: true });
     logger.info("copied a snapshot of the followed etcd", { revision, versions });

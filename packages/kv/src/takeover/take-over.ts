@@ -9,10 +9,16 @@
  * each may hold acknowledged writes. Every later start checks for that.
  */
 import { existsSync } from "node:fs";
-import { readFile, rename, rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { loadNativeCrc32c, makeFolders, replaceFileDurably, syncFolder } from "@sagong/base/real";
+import {
+  loadNativeCrc32c,
+  makeFolders,
+  renamePath,
+  replaceFileDurably,
+  syncFolder,
+} from "@sagong/base/real";
 import { MessageDecodeError } from "@sagong/rpc/message";
 import { DamagedFileError } from "../backup/bolt/damaged-file-error.js";
 import { type MemberStart, writeMemberData } from "../backup/restore-member.js";
@@ -129,7 +135,7 @@ async function writeCopy(
     const options = { clock, signal, bumpRevision: 0, start };
     const { revision } = await writeMemberData(nodeMemberDisk(place, logDir), contents, options);
     await replaceFileDurably(join(place, "member", LOG_END_FILE), (file) => file.writeFile(logEnd));
-    await rename(join(place, "member"), own);
+    await renamePath(join(place, "member"), own);
     await syncFolder(member);
     await rm(place, { recursive: true });
     return revision;

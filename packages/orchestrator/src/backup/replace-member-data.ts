@@ -7,9 +7,8 @@
  * If this is interrupted after the first step, members are missing, and the next start reports that.
  */
 import { existsSync } from "node:fs";
-import { rename } from "node:fs/promises";
 import { resolve } from "node:path";
-import { removeTree, syncFolder } from "@sagong/base/real";
+import { removeTree, renamePath, syncFolder } from "@sagong/base/real";
 import { lockDataDir } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
 import type { LocalVolumes } from "./own-volumes.js";
@@ -87,9 +86,9 @@ export async function replaceMemberData(
       throw error;
     }
     const moved = planMoves(folders);
-    for (const { from, to } of moved) await rename(from, to);
+    for (const { from, to } of moved) await renamePath(from, to);
     await syncFolder(dataDir);
-    for (const folder of folders) await rename(restoredFolder(folder), folder);
+    for (const folder of folders) await renamePath(restoredFolder(folder), folder);
     await syncFolder(dataDir);
     writeRecord(dataDir, {
       ...record,

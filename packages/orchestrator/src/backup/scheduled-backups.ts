@@ -8,9 +8,10 @@
  *    └──── after the interval, or sooner after a failure
  */
 import { existsSync } from "node:fs";
-import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, MetricsRegistry, sleep } from "@sagong/base";
+import { renamePath } from "@sagong/base/real";
 import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-schedule.js";
 import { runBackupCommand } from "./run-backup-command.js";
 
@@ -125,5 +126,5 @@ async function writeMetricsFile(
   gauge("failures", "Number of failed backups since the last complete one", failures);
   gauge("last_timestamp_seconds", "Time of the last complete backup, 0 if none", lastMs / 1_000);
   await writeFile(`${path}.tmp`, metrics.render(), { mode: 0o600 });
-  await rename(`${path}.tmp`, path);
+  await renamePath(`${path}.tmp`, path);
 }

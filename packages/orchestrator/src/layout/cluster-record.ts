@@ -1,7 +1,8 @@
 /** Reads and writes `cluster.json`, the record of a cluster in its data folder. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isRecord } from "@sagong/base";
+import { renamePathSync } from "@sagong/base/real";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import { type MachineRecord, readMachine } from "./machine-record.js";
 import { type NetworkRecord, readNetwork } from "./network.js";
@@ -38,7 +39,7 @@ export function writeRecord(dataDir: string, record: ClusterRecord): void {
   // contain such files.
   const temporary = join(dataDir, "lock.record");
   writeFileSync(temporary, `${JSON.stringify(record)}\n`);
-  renameSync(temporary, path);
+  renamePathSync(temporary, path);
 }
 
 /** Reads the folder's record; undefined if there is none. Throws `ClusterError` if its format is unknown. */

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "nod
 import { cp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { VirtualClock } from "@sagong/base";
+import { identifyProcess } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
   clusterProcess,
@@ -72,12 +73,12 @@ describe("clusterProcess()", () => {
     expect(clusterProcess(dataDir)).toBeUndefined();
     expect(clusterProcess(`${dataDir}/none/deeper`)).toBeUndefined();
     const release = lockDataDir(dataDir);
-    const { pid } = process;
-    expect(clusterProcess(dataDir)).toEqual({ pid, isReady: false, isStopping: false });
+    const own = identifyProcess(process.pid);
+    expect(clusterProcess(dataDir)).toEqual({ ...own, isReady: false, isStopping: false });
     markReady(dataDir);
-    expect(clusterProcess(dataDir)).toEqual({ pid, isReady: true, isStopping: false });
+    expect(clusterProcess(dataDir)).toEqual({ ...own, isReady: true, isStopping: false });
     markStopping(dataDir);
-    expect(clusterProcess(dataDir)).toEqual({ pid, isReady: false, isStopping: true });
+    expect(clusterProcess(dataDir)).toEqual({ ...own, isReady: false, isStopping: true });
     release();
     expect(clusterProcess(dataDir)).toBeUndefined();
   });

@@ -2,10 +2,15 @@
  * A data directory's lock file. The file names the holding process, and says whether the cluster is
  * ready or stopping. If that process no longer exists, the lock is taken over.
  */
-import { linkSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { linkSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { delay, hasCode, isRecord } from "@sagong/base";
-import { identifyProcess, isSameProcess } from "@sagong/base/real";
+import {
+  identifyProcess,
+  isSameProcess,
+  type ProcessIdentity,
+  renamePathSync,
+} from "@sagong/base/real";
 import type { WaitDependencies } from "../step-dependencies.js";
 import { ClusterError } from "./options.js";
 
@@ -16,8 +21,7 @@ const POLL_MS = 100;
 const LEAVE_LIMIT_MS = 60_000;
 
 /** The process that is starting, running or stopping the cluster in a folder. */
-export interface ClusterProcess {
-  readonly pid: number;
+export interface ClusterProcess extends ProcessIdentity {
   /** Whether the start is complete: the API server and all nodes answer. */
   readonly isReady: boolean;
   readonly isStopping: boolean;
@@ -88,12 +92,15 @@ export function markStopping(dataDir: string): void {
   }
 }
 
-function updateLock(dataDir: string, state: Partial<Omit<ClusterProcess, "pid">>): void {
+function updateLock(
+  dataDir: string,
+  state: Partial<Omit<ClusterProcess, keyof ProcessIdentity>>,
+): void {
   const path = `${dataDir}/${LOCK}`;
   if (clusterProcess(dataDir)?.pid !== process.pid) return;
   const own = `${path}.${process.pid}`;
   writeFileSync(own, JSON.stringify({ ...ownLockRecord(dataDir), ...state }));
-  renameSync(own, path);
+  renamePathSync(own, path);
 }
 
 /** Whether a process is starting, running or stopping a cluster in the folder. */
@@ -181,7 +188,7 @@ function readLock(dataDir: string): Lock | undefined {
   const flags = parseFlags(value["flags"]);
   const folder = "folder" in value ? String(value["folder"]) : undefined;
   const inode = "inode" in value ? String(value["inode"]) : undefined;
-  return { process: { pid, isReady, isStopping, flags }, folder, inode };
+  return { process: { pid, startTime, isReady, isStopping, flags }, folder, inode };
 }
 
 function parseFlags(value: unknown): ClusterProcess["flags"] {

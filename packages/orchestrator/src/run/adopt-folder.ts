@@ -7,7 +7,7 @@
  * last start is known from the environment file. Folders of all versions have this file.
  */
 import { existsSync, readdirSync, readlinkSync, realpathSync, rmSync, symlinkSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import type { ObjectCodec } from "@sagong/apiserver/storage";
 import { decodeUtf8, encodeUtf8, errorText, prefixEnd } from "@sagong/base";
@@ -120,8 +120,8 @@ function movedPath(
   { from, to, node }: FolderMove,
 ): string | undefined {
   const { path = "" } = spec?.local ?? {};
-  const [nodeName, parent, name] = path.startsWith(`${from}/`)
-    ? path.slice(from.length + 1).split("/")
+  const [nodeName, parent, name] = path.startsWith(`${from}${sep}`)
+    ? path.slice(from.length + 1).split(sep)
     : [];
   if (nodeName === undefined || parent !== "volumes" || name !== metadata.name) return undefined;
   if (node !== undefined && nodeName !== node) return undefined;
@@ -160,7 +160,7 @@ function relinkPods(podsDir: string, { from, to }: FolderMove): void {
       if (!entry.isSymbolicLink()) continue;
       const link = join(volumes, entry.name);
       const target = readlinkSync(link);
-      if (!target.startsWith(`${from}/`)) continue;
+      if (!target.startsWith(`${from}${sep}`)) continue;
       rmSync(link);
       symlinkSync(join(to, target.slice(from.length)), link);
     }

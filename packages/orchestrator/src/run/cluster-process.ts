@@ -3,7 +3,7 @@
  * data folder.
  */
 import { delay } from "@sagong/base";
-import { identifyProcess, isSameProcess, signalProcess } from "@sagong/base/real";
+import { isSameProcess, requestStop } from "@sagong/base/real";
 import { type ClusterProcess, clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
 import type { WaitDependencies } from "../step-dependencies.js";
@@ -32,12 +32,12 @@ export async function stopCluster(
   dataDir: string,
   { clock, signal }: WaitDependencies,
 ): Promise<boolean> {
-  const found = clusterProcess(dataDir);
-  const identity = found && identifyProcess(found.pid);
+  const identity = clusterProcess(dataDir);
   if (!identity) return false;
   const untilMs = clock.monotonicMs() + STOP_LIMIT_MS;
-  signalProcess(identity.pid, "SIGTERM");
+  let isAsked = false;
   while (isSameProcess(identity)) {
+    isAsked ||= requestStop(identity);
     if (clock.monotonicMs() > untilMs) {
       throw new ClusterError(
         `process ${identity.pid} has not stopped the cluster on ${dataDir} within ${STOP_LIMIT_MS / 1_000} s`,

@@ -3,8 +3,9 @@
  * older `<file>.1`, and a new file begins. Errors never reach the writer. The first error is
  * reported, and text is dropped until writing works again.
  */
-import { createWriteStream, existsSync, openSync, renameSync, statSync } from "node:fs";
+import { createWriteStream, existsSync, openSync, statSync } from "node:fs";
 import type { WriteStream } from "node:fs";
+import { renamePathSync } from "@sagong/base/real";
 
 const LIMIT_BYTES = 32 * 1024 * 1024;
 
@@ -49,7 +50,7 @@ export class LogFile {
   #rotate(): void {
     this.#former = endStream(this.#stream);
     this.#stream = undefined;
-    renameSync(this.#path, `${this.#path}.1`);
+    renamePathSync(this.#path, `${this.#path}.1`);
     this.#bytes = 0;
     this.#stream = this.#open();
   }

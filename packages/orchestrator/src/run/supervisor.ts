@@ -8,6 +8,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Clock, errorText, heapFlags, joinComponents } from "@sagong/base";
+import { requestChildStop } from "@sagong/base/real";
 import type { ComponentProcess } from "../layout/component-commands.js";
 import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
 import { LogFile } from "./log-file.js";
@@ -176,7 +177,7 @@ export class Supervisor {
     const running = this.#parts.get(name);
     const child = running?.child;
     if (!running || !child || hasEnded(child)) return;
-    child.kill("SIGTERM");
+    requestChildStop(child);
     const timer = this.#dependencies.clock.schedule(STOP_LIMIT_MS, () => {
       this.#dependencies.report(`${name} does not stop: killing it`);
       child.kill("SIGKILL");

@@ -1,7 +1,7 @@
 /**
  * A folder that is deleted when this process exits or calls `remove()`. Pod processes whose root is
- * in the folder are killed too. A separate shell does the cleanup, because a test process may be
- * killed with a signal that it cannot handle. The shell waits on a pipe that only this process
+ * in the folder are killed too. A separate process does the cleanup, because a test process may be
+ * killed with a signal that it cannot handle. That guard waits on a pipe that only this process
  * holds open, and the kernel closes the pipe when this process exits.
  */
 import { spawn } from "node:child_process";
@@ -71,15 +71,30 @@ done
 `;
 
 /**
- * Creates the folder. `env` must contain the PATH with the shell's tools. Rejects if the shell or
- * the folder cannot be created.
+ * The guard of a cluster without pods, which must need no shell. Only a node agent mounts anything.
+ * Windows keeps the name of a file until the ending process has closed it, so the removal is retried.
  */
-export async function openSelfCleaningFolder(env: {
-  readonly PATH?: string | undefined;
-}): Promise<SelfCleaningFolder> {
+const NODE_GUARD = `
+for (const signal of ["SIGHUP", "SIGINT", "SIGTERM"]) process.on(signal, () => {});
+process.stdin.resume().on("close", () => {
+  require("node:fs").rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 10 });
+});
+`;
+
+/**
+ * Creates the folder. With pods, `env` must contain the PATH with the shell's tools. Rejects if the
+ * guard or the folder cannot be created.
+ */
+export async function openSelfCleaningFolder(
+  env: { readonly PATH?: string | undefined },
+  { hasPods = true }: { readonly hasPods?: boolean } = {},
+): Promise<SelfCleaningFolder> {
   const path = resolve(tmpdir(), `sagong-${randomUUID()}`);
+  const program = hasPods ? "/bin/sh" : process.execPath;
+  const script = hasPods ? ["-c", GUARD, "sagong-guard"] : ["--eval", NODE_GUARD];
   // Separate session: Ctrl-C in the terminal and the end of our process group do not reach the guard.
-  const guard = spawn("/bin/sh", ["-c", GUARD, "sagong-guard", path], {
+  const guard = spawn(program, [...script, path], {
+    cwd: tmpdir(), // Windows cannot remove a process's working folder, which may be the user's.
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
     env: { PATH: env.PATH },

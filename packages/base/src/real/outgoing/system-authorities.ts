@@ -4,7 +4,7 @@
  * places as in Go programs (crypto/x509).
  */
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import * as tls from "node:tls";
 import { IS_LINUX } from "../platform/platform.js";
 import type { Environment } from "./proxy-choice.js";
@@ -35,7 +35,7 @@ const { getCACertificates } = tls as {
 export function readAuthorities(env: Environment): readonly string[] {
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: folders } = env;
   const texts = (file ? [file] : BUNDLES).map(readText).filter((text) => text !== "");
-  const inFolders = (folders?.split(":") ?? []).flatMap(certificateFiles).map(readText);
+  const inFolders = (folders?.split(delimiter) ?? []).flatMap(certificateFiles).map(readText);
   const ofSystem = IS_LINUX ? [] : (getCACertificates?.("system") ?? []);
   const all = [...tls.rootCertificates, ...texts.slice(0, 1), ...inFolders, ...ofSystem];
   return [...new Set(all.flatMap((text) => text.match(CERTIFICATE) ?? []))];

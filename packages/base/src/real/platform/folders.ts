@@ -24,15 +24,20 @@ export async function makeFolders(path: string): Promise<void> {
   await syncFolder(dirname(path));
 }
 
+/** Syncs a folder. Only then do new or removed names in it survive a crash. */
+export function syncFolder(path: string): Promise<void> {
+  return syncFile(path);
+}
+
 /**
- * Syncs a folder. Only then do new or removed names in it survive a crash. Windows flushes only
- * handles with write access, so etcd's `OpenDir` asks for that access, too.
+ * Syncs a file by its path. Windows flushes only handles with write access. etcd's `OpenDir` asks
+ * for that access for folders, too. On macOS, libuv's sync is `F_FULLFSYNC`, as etcd's is.
  */
-export async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, IS_WINDOWS ? "r+" : "r");
+export async function syncFile(path: string): Promise<void> {
+  const file = await open(path, IS_WINDOWS ? "r+" : "r");
   try {
-    await folder.sync();
+    await file.sync();
   } finally {
-    await folder.close();
+    await file.close();
   }
 }

@@ -1,5 +1,8 @@
-import { execFileSync } from "node:child_process";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { signalProcess } from "./process-identity.js";
 
 describe("signalProcess()", () => {
@@ -43,6 +46,26 @@ describe("isSameProcess() on a system without /proc", () => {
     vi.stubEnv("TZ", "EST5");
     expect(macos.isSameProcess({ pid, startTime })).toBe(true);
     expect(macos.isSameProcess({ pid, startTime: "Thu Jan  1 00:00:00 1970" })).toBe(false);
+  });
+
+  it("takes a group that has only zombies for ended", () => {
+    const kill = vi.spyOn(process, "kill").mockImplementation(() => {
+      throw Object.assign(new Error("kill EPERM"), { code: "EPERM" });
+    });
+    onTestFinished(() => kill.mockRestore());
+    expect(macos.signalProcess(-pid, "SIGKILL")).toBe(false);
+    expect(() => macos.signalProcess(pid, "SIGKILL")).toThrow("kill EPERM");
+  });
+
+  it("goes by the pid if ps does not work", () => {
+    const known = macos.identifyProcess(pid);
+    const folder = mkdtempSync(join(tmpdir(), "sagong-ps-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, "ps"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    vi.stubEnv("PATH", folder);
+    expect(macos.identifyProcess(pid)).toEqual({ pid, startTime: "unknown" });
+    expect(known && macos.isSameProcess(known)).toBe(true);
+    expect(macos.identifyProcess(spawnSync("/bin/sh", ["-c", ":"]).pid)).toBeUndefined();
   });
 
   it("recognizes a process that an older version has recorded in local time", () => {

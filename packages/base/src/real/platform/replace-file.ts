@@ -1,7 +1,8 @@
-import { renameSync, writeFileSync } from "node:fs";
-import { type FileHandle, open, rename, rm } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
+import { type FileHandle, open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncFolder } from "./folders.js";
+import { renamePathSync, renamePath } from "./rename-path.js";
 
 /**
  * Replaces a file as a whole: other processes see either the old content or the new one. The content
@@ -9,7 +10,7 @@ import { syncFolder } from "./folders.js";
  */
 export function replaceFile(path: string, text: string, mode?: number): void {
   writeFileSync(`${path}.tmp`, text, { mode });
-  renameSync(`${path}.tmp`, path);
+  renamePathSync(`${path}.tmp`, path);
 }
 
 /**
@@ -29,7 +30,7 @@ export async function replaceFileDurably(
     await file.sync();
     const { size } = await file.stat();
     await file.close();
-    await rename(part, path);
+    await renamePath(part, path);
     await syncFolder(dirname(path));
     return size;
   } catch (error) {

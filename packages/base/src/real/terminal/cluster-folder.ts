@@ -1,5 +1,6 @@
 import { basename, join, relative, resolve } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
+import { IS_WINDOWS } from "../platform/platform.js";
 import type { Io } from "./io.js";
 import { rewriteCommandHints } from "./typed-commands.js";
 
@@ -12,8 +13,13 @@ export const DEPLOY_FOLDER = ".sagong-deploy";
 /** Names of the folders with private keys. No image and no mounted copy contains them. */
 export const CREDENTIAL_FOLDERS: readonly string[] = [basename(CLUSTER_FOLDER), DEPLOY_FOLDER];
 
-/** The shell command that loads the folder's environment file, relative to the current folder. */
+/**
+ * The shell command that loads the folder's environment file, relative to the current folder.
+ * PowerShell cannot read that file, so it gets only the kubeconfig.
+ */
 export function sourceCommand(dataDir: string): string {
+  if (IS_WINDOWS)
+    return `$env:KUBECONFIG = '${resolve(dataDir, "kubeconfig").replaceAll("'", "''")}'`;
   const path = relative("", join(dataDir, "env"));
   const found = path.includes("/") ? path : `./${path}`; // Without a slash, a shell would search in PATH.
   return `. ${quoteIfNeeded(found)}`;

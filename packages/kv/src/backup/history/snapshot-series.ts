@@ -2,10 +2,10 @@
  * Takes the snapshots of a continuous backup, one at a time, while the watch runs. Each snapshot is
  * verified before it is used. A failed snapshot is retried as soon as the store responds again.
  */
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
-import { syncFolder } from "@sagong/base/real";
+import { renamePath, syncFolder } from "@sagong/base/real";
 import { RpcError } from "@sagong/rpc";
 import { saveSnapshot } from "../../disk/save-snapshot.js";
 import { AuthService, AuthStatusRequest } from "../../gen/rpc.js";
@@ -104,7 +104,7 @@ export class SnapshotSeries {
           `or the store was restored from something older and needs another folder`,
       );
     }
-    await rename(path, join(dir, snapshotName(revision, timeMs)));
+    await renamePath(path, join(dir, snapshotName(revision, timeMs)));
     await syncFolder(dir);
     this.#lastMs = timeMs;
     this.#authMark = mark;

@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import type { Clock } from "@sagong/base";
-import { signalProcess } from "@sagong/base/real";
+import { pollPipeEnd, signalProcess } from "@sagong/base/real";
 import type { ControlGroup } from "../cgroups/control-group.js";
 import type { ProcessUser } from "../model/container-state.js";
 import type { RemoteProcess } from "../model/container-streams.js";
@@ -71,6 +71,10 @@ export async function startExec(
     throw new RuntimeError("ExecError", error?.message ?? "its process did not start");
   }
   if (input) sendEofToLateReaders(input, { clock, exited });
+  child.once("exit", () => {
+    for (const pipe of pipes)
+      if (pipe !== input) pollPipeEnd(pipe.stream, pipe.streamFd, { clock });
+  });
   options.group?.add(pid);
   return {
     stdin: input?.stream,

@@ -16,6 +16,8 @@ const makeFifos = promisify(execFile);
 export interface ProcessPipe {
   readonly fd: number;
   readonly stream: Socket;
+  /** The descriptor behind `stream`. */
+  readonly streamFd: number;
 }
 
 export type PipeName = "stdin" | "stdout" | "stderr";
@@ -80,5 +82,6 @@ function openPipe(path: string, isInput: boolean): ProcessPipe {
   const fd = openSync(path, isInput ? O_RDONLY : O_WRONLY);
   const own = openSync(path, (isInput ? O_WRONLY : O_RDONLY) | O_NONBLOCK);
   closeSync(hold);
-  return { fd, stream: new Socket({ fd: own, readable: !isInput, writable: isInput }) };
+  const stream = new Socket({ fd: own, readable: !isInput, writable: isInput });
+  return { fd, stream, streamFd: own };
 }

@@ -65,9 +65,18 @@ again=$?
 if [ "$again" != 127 ] || [ "$code" = "$told" ]; then code=$again; fi
 # What is in the pipes is gone with this shell, unless an agent reads them.
 if ! { read -r agent <"$dir/agent" && kill -0 "$agent"; } 2>/dev/null; then
-  for pipe in stdout stderr; do
-    /bin/dd if="$dir/$pipe" of="$dir/$pipe.rest" iflag=nonblock bs=65536 2>/dev/null
-  done
+  if /bin/dd iflag=nonblock count=0 </dev/null 2>/dev/null; then
+    for pipe in stdout stderr; do
+      /bin/dd if="$dir/$pipe" of="$dir/$pipe.rest" iflag=nonblock bs=65536 2>/dev/null
+    done
+  else
+    # BSD's dd always waits for more, so it gets a second, and is then killed.
+    /bin/dd if="$dir/stdout" of="$dir/stdout.rest" bs=65536 2>/dev/null &
+    copies=$!
+    /bin/dd if="$dir/stderr" of="$dir/stderr.rest" bs=65536 2>/dev/null &
+    /bin/sleep 1
+    kill -KILL "$copies" "$!"
+  fi
 fi
 printf "%03d\\n" "$code" 1<>"$dir/exit.tmp" && /bin/mv "$dir/exit.tmp" "$dir/exit"
 kill -KILL 0

@@ -23,8 +23,8 @@ beforeEach(() => {
 });
 
 /** Blocks until the wrapper has exited, so the pump reads nothing in the meantime. */
-function runContainer() {
-  const words = ["-c", CONTAINER_WRAPPER, "wrapper", options.folder, "echo", "end"];
+function runContainer(wrapper = CONTAINER_WRAPPER) {
+  const words = ["-c", wrapper, "wrapper", options.folder, "echo", "end"];
   spawnSync("setsid", ["sh", ...words]);
 }
 
@@ -43,6 +43,11 @@ it("keeps the output of a container that exits while the agent opens the log", a
     },
   });
   await pump.finish();
+  expect(await readLines()).toEqual(["end"]);
+});
+
+it("keeps the output of a container that exits without an agent, if dd cannot avoid blocking", async () => {
+  runContainer(CONTAINER_WRAPPER.replaceAll("iflag=nonblock", "iflag=unknown"));
   expect(await readLines()).toEqual(["end"]);
 });
 

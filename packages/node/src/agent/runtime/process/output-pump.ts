@@ -17,7 +17,7 @@ import { Socket } from "node:net";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type Clock, hasCode, type Timer } from "@sagong/base";
-import { waitForDrain } from "@sagong/base/real";
+import { pollPipeEnd, waitForDrain } from "@sagong/base/real";
 import { CriLogWriter, type LogStreamName } from "./cri-log-writer.js";
 
 export interface OutputPumpOptions {
@@ -123,6 +123,7 @@ export class OutputPump {
   async finish(): Promise<void> {
     this.release();
     this.#finish();
+    for (const { socket, fd } of this.#pipes) pollPipeEnd(socket, fd, { clock: this.#clock });
     let timer: Timer | undefined;
     const limit = new Promise<void>((resolve) => {
       timer = this.#clock.schedule(DRAIN_LIMIT_MS, resolve);

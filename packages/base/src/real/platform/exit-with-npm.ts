@@ -4,7 +4,8 @@
  * whether its parents are still running.
  */
 import { execFileSync } from "node:child_process";
-import { signalProcess } from "./platform/process-identity.js";
+import { IS_WINDOWS } from "./platform.js";
+import { signalProcess } from "./process-identity.js";
 
 const LOOK_MS = 500;
 
@@ -13,7 +14,7 @@ const LOOK_MS = 500;
  */
 export function exitWithNpm(onEnd: () => void): void {
   const { ppid } = process;
-  const npm = findNpmPid(ppid);
+  const npm = IS_WINDOWS ? ppid : findNpmPid(ppid);
   const timer = setInterval(() => {
     if (process.ppid === ppid && signalProcess(npm, 0)) return;
     clearInterval(timer);
@@ -29,7 +30,7 @@ export function exitWithNpm(onEnd: () => void): void {
 function findNpmPid(parent: number): number {
   try {
     const words = ["-o", "ppid=,comm=", "-p", String(parent)];
-    const said = execFileSync("ps", words, { encoding: "utf8" });
+    const said = execFileSync("ps", words, { encoding: "utf8", stdio: "pipe" });
     const [, above] = /^\s*(\d+)\s+(?:.*\/)?-?\w*sh\s*$/.exec(said) ?? [];
     return above === undefined ? parent : Number(above);
   } catch {
