@@ -28,6 +28,32 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm test
 
+  macos:
+    name: npm test on macOS
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm test
+
+  windows:
+    name: npm start and the suite for Windows
+    runs-on: windows-2025
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: node scripts/verify/windows.mjs
+
   all:
     name: All checks
     runs-on: ubuntu-24.04

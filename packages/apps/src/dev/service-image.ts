@@ -1,7 +1,7 @@
 /** Gets and reads the image of a compose service. */
 import { isHostImage } from "@sagong/api/extensions";
 import { errorText, escapeLine, seededRandom } from "@sagong/base";
-import { randomSeed } from "@sagong/base/real";
+import { IS_LINUX, randomSeed } from "@sagong/base/real";
 import type { Workload } from "@sagong/compose";
 import {
   hostPlatform,
@@ -11,6 +11,7 @@ import {
   pullImage,
   readDockerConfig,
 } from "@sagong/node/images";
+import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { fullName } from "../project/build/run-builder.js";
 import type { ServiceBuilds } from "../project/build/service-builds.js";
@@ -49,11 +50,13 @@ export async function getServiceImage(
 async function findOrPullImage(
   image: string,
   store: ImageStore,
-  { io, clock, progress }: CommandContext,
+  context: CommandContext & ProjectLocation,
 ): Promise<NamedImage | undefined> {
+  const { io, clock, progress, dataDir } = context;
   if (isHostImage(image)) return undefined;
   const found = await store.find(fullName(image));
-  if (found) return found;
+  // Only Linux runs images, so other systems need them only for a cluster in a container.
+  if (found || !(IS_LINUX || ContainerCluster.find(dataDir, context))) return found;
   const pull = async (): Promise<void> => {
     const options = { credentials: [await readDockerConfig(io.env)], signal: io.signal };
     await pullImage(store, image, options, { clock, random: seededRandom(randomSeed()) });

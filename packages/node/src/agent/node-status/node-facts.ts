@@ -1,7 +1,7 @@
 /** Reads properties of this machine for the Node object. */
 import { existsSync, readFileSync, statfsSync } from "node:fs";
-import { hostname, platform, release } from "node:os";
-import { architectureName } from "@sagong/base/real";
+import { hostname, release } from "node:os";
+import { architectureName, PLATFORM } from "@sagong/base/real";
 import type { NodeAgentOptions } from "../agent-options.js";
 import type { NodeFacts } from "../node-object.js";
 import { readMachineLimits } from "../runtime/cgroups/machine-limits.js";
@@ -38,7 +38,8 @@ export async function readNodeFacts(
       bootId: readLine("/proc/sys/kernel/random/boot_id") ?? "",
       kernelVersion: release(),
       osImage: osImage(),
-      operatingSystem: platform() === "win32" ? "windows" : platform(),
+      // Processes stand in for Linux containers on macOS, too. Many charts select this system.
+      operatingSystem: "linux",
       architecture: architectureName(),
       runtimeVersion: `${name}://${version}`,
       agentVersion,
@@ -48,7 +49,7 @@ export async function readNodeFacts(
 
 function osImage(): string {
   const release = existsSync("/etc/os-release") ? readFileSync("/etc/os-release", "utf8") : "";
-  return /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(release)?.[1] ?? platform();
+  return /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(release)?.[1] ?? PLATFORM;
 }
 
 function readLine(path: string): string | undefined {

@@ -78,6 +78,8 @@ export function portInUseMessage(
   if (!holder && isInPod) {
     return `${ended} by another container of its pod. They share an address: each needs a port of its own`;
   }
+  if (!holder && ip === "127.0.0.1")
+    return `${ended}. All pods of this machine share the address ${ip}, as on macOS, so each pod needs a port of its own`;
   const who = holder && port !== undefined ? ` by ${holderText(holder, port)}` : "";
   if (address !== ip) return `${ended}${who}. ${conflictAdvice(holder, ip)}`;
   return holder ? `${ended}${who}. ${adviceForHolder(holder)}` : ended;
