@@ -1,7 +1,7 @@
 /** Deletes a stopped cluster's data folder. */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { mountsBelow, signalProcess } from "@sagong/base/real";
+import { IS_LINUX, mountsBelow, signalProcess } from "@sagong/base/real";
 import { findLeftoverContainers } from "@sagong/node/runtime";
 import { readRecord } from "./cluster-record.js";
 import { isInUse } from "./data-dir-lock.js";
@@ -42,7 +42,7 @@ export function removeDataDir(dataDir: string): void {
       `a killed cluster has left ${mounted} mounted; run \`sagong start\` once, which cleans up`,
     );
   }
-  if (process.platform === "linux" && process.getuid?.() !== 0) killLeftoverContainers(dataDir);
+  if (IS_LINUX && process.getuid?.() !== 0) killLeftoverContainers(dataDir);
   removeOwnFiles(dataDir, "cluster");
   recordUserFiles(dataDir);
 }

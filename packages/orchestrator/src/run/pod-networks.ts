@@ -1,4 +1,5 @@
 /** Checks whether this user can give pods networks of their own, with or without root. */
+import { IS_LINUX } from "@sagong/base/real";
 import {
   CNI_BIN_DIRS,
   formatProblems,
@@ -17,7 +18,7 @@ const LIMITS = {
 
 /** Whether a cluster with pod networks must run in a namespace, because its user is not root. */
 export function needsUserNamespace(): boolean {
-  return process.platform === "linux" && process.getuid?.() !== 0;
+  return IS_LINUX && process.getuid?.() !== 0;
 }
 
 /**

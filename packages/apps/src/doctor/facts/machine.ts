@@ -1,12 +1,12 @@
 /** Facts about the machine and its user that several checks need. */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { findExecutable, toolFolders, installCommand } from "@sagong/base/real";
+import { findExecutable, installCommand, IS_LINUX, toolFolders } from "@sagong/base/real";
 import type { MachineFacts } from "@sagong/insight/doctor";
 import { canOverrideFiles, findRootlessProblems } from "@sagong/node/runtime";
 
 export function readMachineFacts(): MachineFacts {
-  const isLinux = process.platform === "linux";
+  const isLinux = IS_LINUX;
   const isRoot = process.getuid?.() === 0;
   const mayMount = isLinux && isRoot && canOverrideFiles();
   return {

@@ -1,6 +1,6 @@
 /** Checks whether a machine can give pods their own networks. */
 import { errorText } from "@sagong/base";
-import { findExecutable, toolFolders } from "@sagong/base/real";
+import { findExecutable, IS_LINUX, toolFolders } from "@sagong/base/real";
 import { findPlugin } from "./cni-plugin.js";
 import { readNetworkList } from "./cni-config.js";
 
@@ -24,7 +24,7 @@ const TOOLS: readonly (readonly [program: string, from: string])[] = [
 export function requirePodNetworks({ confDir, binDirs }: PodNetworkRequirements): void {
   const lacks = (what: string): Error =>
     new Error(`Cannot give pods networks of their own (--network=pods): ${what}`);
-  if (process.platform !== "linux") throw lacks("expected Linux");
+  if (!IS_LINUX) throw lacks("expected Linux");
   if (process.getuid?.() !== 0) throw lacks("expected root");
   for (const [program, from] of TOOLS) {
     if (findExecutable(program, toolFolders()) !== undefined) continue;
