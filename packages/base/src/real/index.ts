@@ -21,7 +21,7 @@ export { waitForDrain } from "./wait-for-drain.js";
 export { replaceFile, replaceFileDurably } from "./platform/replace-file.js";
 export { renamePath, renamePathSync } from "./platform/rename-path.js";
 export { pollPipeEnd } from "./platform/poll-pipe-end.js";
-export { homeFoldersOf } from "./platform/home-folders.js";
+export { kubeconfigHomes } from "./platform/kubeconfig-homes.js";
 export { DirectFile } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";
 export { SocketWriter } from "./socket-writer.js";

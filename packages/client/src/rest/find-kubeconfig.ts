@@ -6,7 +6,7 @@
 import { accessSync, existsSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
-import { createProxySelector, type Environment, homeFoldersOf } from "@sagong/base/real";
+import { createProxySelector, type Environment, kubeconfigHomes } from "@sagong/base/real";
 import { checkConflicts, chooseContext, type ChosenContext, usesTls } from "./choose-context.js";
 import { execConfigOf } from "./exec-config.js";
 import { inClusterConfig } from "./in-cluster-config.js";
@@ -59,7 +59,7 @@ export function kubeconfigPaths({
     const existing = named.filter(mayExist);
     return existing.length > 0 ? existing : named.slice(0, 1); // The error names this file.
   }
-  const inHomes = homeFoldersOf(env).map((home) => join(home, ".kube", "config"));
+  const inHomes = kubeconfigHomes(env).map((home) => join(home, ".kube", "config"));
   const usual = [FOLDER_KUBECONFIG, ...inHomes];
   // A place counts only if its folder is visible: the working folder may belong to another user.
   return usual.filter((path) => existsSync(`${dirname(path)}/`) && mayExist(path)).slice(0, 1);

@@ -6,15 +6,14 @@ import type { MachineFacts } from "@sagong/insight/doctor";
 import { canOverrideFiles, findRootlessProblems } from "@sagong/node/runtime";
 
 export function readMachineFacts(): MachineFacts {
-  const isLinux = IS_LINUX;
   const isRoot = process.getuid?.() === 0;
-  const mayMount = isLinux && isRoot && canOverrideFiles();
+  const mayMount = IS_LINUX && isRoot && canOverrideFiles();
   return {
-    isLinux,
+    isLinux: IS_LINUX,
     isRoot,
     mayMount,
     hasUnshare: findExecutable("unshare", toolFolders()) !== undefined,
-    obstacles: isLinux && !mayMount ? findRootlessProblems() : [],
+    obstacles: IS_LINUX && !mayMount ? findRootlessProblems() : [],
     install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
   };
 }

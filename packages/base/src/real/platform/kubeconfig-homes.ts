@@ -1,10 +1,10 @@
 import { IS_WINDOWS } from "./platform.js";
 
 /**
- * The folders that may hold the user's settings, by the environment alone. Windows has three
+ * The folders in which kubectl looks for `.kube`, by the environment alone. Windows has three
  * variables for them. Their order is that of client-go's `HomeDir`.
  */
-export function homeFoldersOf(
+export function kubeconfigHomes(
   env: Readonly<Record<string, string | undefined>>,
 ): readonly string[] {
   const { HOME, HOMEDRIVE, HOMEPATH, USERPROFILE } = env;
