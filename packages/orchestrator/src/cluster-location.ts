@@ -205,7 +205,7 @@ async function temporaryLocation(
     const network: NetworkRecord | undefined = services
       ? { kind: "host", serviceIps: await claim(), loadBalancerIps: await claim() }
       : undefined;
-    const folder = await openSelfCleaningFolder(env, { hasPods: nodes > 0 });
+    const folder = await openSelfCleaningFolder(env);
     taken.push(() => folder.remove());
     // Tests must behave the same everywhere, and need an image registry only if they ask for images.
     const kind = containers === "images" ? "oci" : "process";

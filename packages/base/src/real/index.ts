@@ -15,7 +15,13 @@ export { diskSpace } from "./disk-space.js";
 export { IS_LINUX, IS_MACOS, IS_WINDOWS, PLATFORM } from "./platform/platform.js";
 export { makeFolders, syncFile, syncFolder } from "./platform/folders.js";
 export { type MountEntry, mountsBelow, parseMountTable, readMountInfo } from "./mount-table.js";
-export { checkNoMounts, REMOVE_TREE_SHELL, removeTree, removeTreeSync } from "./remove-tree.js";
+export {
+  checkNoMounts,
+  REMOVE_TREE_NODE,
+  REMOVE_TREE_SHELL,
+  removeTree,
+  removeTreeSync,
+} from "./remove-tree.js";
 export { readStream } from "./read-stream.js";
 export { waitForDrain } from "./wait-for-drain.js";
 export { replaceFile, replaceFileDurably } from "./platform/replace-file.js";

@@ -54,6 +54,17 @@ refuse_mount() { printf 'Cannot remove %s: %s is mounted; unmount it first\\n' "
 remove_tree() { each_mount "$1" refuse_mount "$1" && rm -rf -- "$1"; }
 `;
 
+/**
+ * The same removal for `node --eval`, of a folder with a unique name. `removeTree(path)` does nothing
+ * if the mount table has that name. Windows keeps a file until its process has ended, so it retries.
+ */
+export const REMOVE_TREE_NODE: string = `
+const [fs, path] = [require("node:fs"), require("node:path")];
+function removeTree(folder) {
+  const table = fs.existsSync("${MOUNT_INFO}") ? fs.readFileSync("${MOUNT_INFO}", "utf8") : "";
+  if (!table.includes(path.basename(folder))) fs.rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+}`;
+
 /** Undefined unless the path is a folder. A removal does not follow a link. */
 function findRealFolder(path: string): string | undefined {
   try {

@@ -7,10 +7,10 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
-import { REMOVE_TREE_SHELL } from "@sagong/base/real";
+import { IS_WINDOWS, REMOVE_TREE_NODE, REMOVE_TREE_SHELL } from "@sagong/base/real";
 import { removeMountedFolder } from "@sagong/node/runtime";
 
 export interface SelfCleaningFolder {
@@ -70,28 +70,24 @@ for _ in 1 2; do
 done
 `;
 
-/**
- * The guard of a cluster without pods, which must need no shell. Only a node agent mounts anything.
- * Windows keeps the name of a file until the ending process has closed it, so the removal is retried.
- */
-const NODE_GUARD = `
+/** The guard of a system without a shell, where no pods run. */
+const NODE_GUARD = `${REMOVE_TREE_NODE}
 for (const signal of ["SIGHUP", "SIGINT", "SIGTERM"]) process.on(signal, () => {});
-process.stdin.resume().on("close", () => {
-  require("node:fs").rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 10 });
-});
+process.stdin.resume().on("close", () => removeTree(process.argv[1]));
 `;
+const SHELL = "/bin/sh";
 
 /**
- * Creates the folder. With pods, `env` must contain the PATH with the shell's tools. Rejects if the
- * guard or the folder cannot be created.
+ * Creates the folder. `env` must contain the PATH with the shell's tools. Rejects if the guard or
+ * the folder cannot be created.
  */
-export async function openSelfCleaningFolder(
-  env: { readonly PATH?: string | undefined },
-  { hasPods = true }: { readonly hasPods?: boolean } = {},
-): Promise<SelfCleaningFolder> {
+export async function openSelfCleaningFolder(env: {
+  readonly PATH?: string | undefined;
+}): Promise<SelfCleaningFolder> {
   const path = resolve(tmpdir(), `sagong-${randomUUID()}`);
-  const program = hasPods ? "/bin/sh" : process.execPath;
-  const script = hasPods ? ["-c", GUARD, "sagong-guard"] : ["--eval", NODE_GUARD];
+  const hasShell = !IS_WINDOWS && existsSync(SHELL);
+  const program = hasShell ? SHELL : process.execPath;
+  const script = hasShell ? ["-c", GUARD, "sagong-guard"] : ["--eval", NODE_GUARD];
   // Separate session: Ctrl-C in the terminal and the end of our process group do not reach the guard.
   const guard = spawn(program, [...script, path], {
     cwd: tmpdir(), // Windows cannot remove a process's working folder, which may be the user's.
