@@ -48,6 +48,7 @@ describe.skipIf(!hasMachines() || !findTool("wg"))("other people's machines", ()
     await retryUntil("the cluster is ready", WAIT_MS, async () =>
       expect(said()).toContain("ready after"),
     );
+    expect(said()).not.toContain("ip route add fd00");
     await machine.sagong("apply", "-f", "pod.json");
     const ready = await machine.sagong("wait", "--for=condition=Ready", "pod/one", "--timeout=50s");
     expect(ready).toMatchObject({ code: 0 });

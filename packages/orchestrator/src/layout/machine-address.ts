@@ -74,15 +74,17 @@ export function findUnroutedRanges(
   ranges: readonly string[],
   entrance: readonly string[] = [],
 ): readonly string[] {
-  return ranges.filter((range) => {
-    const [address = ""] = range.split("/");
+  const isUnrouted = (address: string): boolean => {
     const [program, ...words] = [...entrance, "ip", "route", "get", address];
     const { status, stderr } = spawnSync(program, words, {
       encoding: "utf8",
       env: envWithToolPath(),
     });
     return status !== 0 && stderr.includes("unreachable");
-  });
+  };
+  // Where IPv6 is off, even its loopback address has no route, and none can be added.
+  const possible = isUnrouted("::1") ? ranges.filter((range) => !range.includes(":")) : ranges;
+  return possible.filter((range) => isUnrouted(range.replace(/\/.*/, "")));
 }
 
 /** This machine's addresses that other machines and pods may reach. */
