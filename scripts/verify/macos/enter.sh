@@ -4,6 +4,7 @@
 set -eu
 system=$1
 mount --bind -o ro /usr "$system/.linux/usr"
+mount --bind "$system/.linux/patched/libc.so.6" "$system/.linux/usr/lib/$(uname -m)-linux-gnu/libc.so.6"
 mount -t proc proc "$system/.prc"
 for device in null zero random urandom tty; do
   touch "$system/dev/$device"

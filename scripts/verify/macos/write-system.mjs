@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * Writes the root folder of the imitation of macOS. Linux's own files are below `/.linux`, and its
- * /proc is at `/.prc`. Only Node, ps and the compiler know that path: their copies are patched.
+ * /proc is at `/.prc`. Only Node, ps, the compiler and the C library know that path: their copies are patched.
  */
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
@@ -87,7 +87,7 @@ export function writeSystem(system) {
     fs.mkdirSync(dirname(join(system, path)), { recursive: true });
     return join(system, path);
   };
-  const write = (/** @type {string} */ path, /** @type {string | Buffer} */ content) =>
+  const write = (/** @type {string} */ path, /** @type {string | Uint8Array} */ content) =>
     fs.writeFileSync(place(path), content, { mode: 0o755 });
   const readOwn = (/** @type {string} */ name) =>
     fs.readFileSync(new URL(name, import.meta.url), "utf8");
@@ -110,10 +110,10 @@ export function writeSystem(system) {
   }
 
   const libraries = execFileSync("ldd", ["/usr/bin/ps"], { encoding: "utf8" });
-  const [, name, library = ""] = /(libproc\S+) => (\S+)/.exec(libraries) ?? [];
   write(".linux/patched/node", withMovedProc(process.execPath));
   write(".linux/patched/ps", withMovedProc("/usr/bin/ps"));
-  write(`.linux/patched/${name}`, withMovedProc(library));
+  for (const [, name, library = ""] of libraries.matchAll(/(libproc\S+|libc\.\S+) => (\S+)/g))
+    write(`.linux/patched/${name}`, withMovedProc(library));
   const npm = join(process.execPath, "../../lib/node_modules/npm");
   execFileSync("cp", ["-a", npm, place("usr/local/lib/node_modules/npm")]);
 

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import type * as Identity from "./process-identity.js";
 import { signalProcess } from "./process-identity.js";
 
 describe("signalProcess()", () => {
@@ -28,7 +29,7 @@ describe("signalProcess()", () => {
 
 describe("isSameProcess() on a system without /proc", () => {
   const { pid } = process;
-  let macos: typeof import("./process-identity.js");
+  let macos: typeof Identity;
   beforeEach(async () => {
     vi.resetModules();
     vi.doMock("./platform.js", () => ({ IS_LINUX: false, IS_MACOS: true, IS_WINDOWS: false }));
