@@ -208,6 +208,8 @@ describe("loadStoreSettings()", () => {
   });
 
   it.each([
+    ["--logger=capnslog", { logFormat: "console" }],
+    ["--log-output=stdout", { logOutputs: ["stdout"] }],
     ["--snapshot-count=0", { snapshotCount: 10_000 }],
     ["--snapshot-catchup-entries=0", { snapshotCatchUpEntries: 5_000 }],
     ["--warning-unary-request-duration=0", { warningUnaryRequestMs: 300 }],

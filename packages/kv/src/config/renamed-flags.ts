@@ -34,7 +34,8 @@ export function withCurrentNames(given: FlagValues): NormalizedFlags {
         );
       }
       texts.set(current, value);
-      warnings.push(`--${name} is deprecated since etcd 3.6: use --${current} instead`);
+      const release = name.startsWith("experimental-") ? "3.6" : "3.4";
+      warnings.push(`--${name} is deprecated since etcd ${release}: use --${current} instead`);
       continue;
     }
     const isOn = parseGoBoolean(value.text);

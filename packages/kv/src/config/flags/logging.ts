@@ -73,11 +73,12 @@ export const LOGGING: FlagGroup<LoggingFlags, LoggingConfig> = {
     "log-format": {
       kind: oneOf(["console", "json"]),
       default: "console",
-      help: "'console' for readable lines, or 'json' with etcd's fields.",
+      help: "'console' for readable lines, or 'json' with etcd's fields. Under the name etcd, the default is json.",
     },
     "log-outputs": {
       kind: NAMES,
       default: "default",
+      formerly: "log-output",
       help: "Comma-separated outputs: stderr (same as default), stdout and files.",
     },
     "enable-log-rotation": {
@@ -93,12 +94,12 @@ export const LOGGING: FlagGroup<LoggingFlags, LoggingConfig> = {
     logger: {
       kind: {
         parse: (text) =>
-          text === "zap"
+          text === "zap" || text === "capnslog"
             ? { ok: true, value: text }
             : { ok: false, error: `unknown logger option "${text}", expected zap` },
       },
       default: "zap",
-      help: "Only 'zap', the name of etcd's own format. See --log-format.",
+      help: "'zap', or 'capnslog' of etcd 3.4. Both log as --log-format says.",
     },
     metrics: {
       kind: TEXT,
