@@ -26,17 +26,16 @@ import {
   type ApplyOptions,
   type LogOptions,
   type ManifestSource,
-  READY_TIMEOUT_MS,
   type ReadyOptions,
   type UrlOptions,
 } from "./object-options.js";
 import type { OpenConsole } from "./open-console.js";
 import { type ClusterSnapshot, Snapshots } from "./reset/snapshots.js";
 import { type InProcessRun, runSingle } from "./run/run-in-process.js";
-import { createParentAliveCheck, ParentWatch } from "./testing/parent-watch.js";
+import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
 import {
-  reportTimeMs,
+  runnerTimes,
   type WarningSchedule,
   warnBeforeTimeout,
 } from "./testing/warn-before-timeout.js";
@@ -122,9 +121,9 @@ export async function openCluster(settings: ClusterSettings, env: Environment): 
     const cluster = new OpenCluster(location, running, {
       clock,
       sinceMs,
-      tellAfterMs: reportTimeMs(env, process.execArgv),
+      ...runnerTimes(env, process.execArgv),
     });
-    cluster.scheduleStopReminder(env);
+    cluster.watchRunner(env);
     const { controllers = [] } = settings;
     if (controllers.length > 0) await cluster.install(controllers);
     return cluster;
@@ -141,9 +140,9 @@ class OpenCluster implements Cluster {
   readonly etcdEndpoints: readonly string[];
   readonly #location: ClusterLocation;
   readonly #running: InProcessRun;
-  /** Only for test clusters: stops the cluster when the parent process exits. */
-  readonly #parent: ParentWatch | undefined;
-  readonly #start: Omit<WarningSchedule, "timeoutMs" | "look" | "say">;
+  /** Only for test clusters: stops the cluster when the test runner exits. */
+  #parent: ParentWatch | undefined;
+  readonly #start: Omit<WarningSchedule, "look" | "say">;
   readonly #snapshots: Snapshots;
   #reminder: StopReminder | undefined;
   /** Both clients are created on first use, because many tests need at most one of them. */
@@ -156,7 +155,7 @@ class OpenCluster implements Cluster {
   constructor(
     location: ClusterLocation,
     running: InProcessRun,
-    start: Omit<WarningSchedule, "timeoutMs" | "look" | "say">,
+    start: Omit<WarningSchedule, "look" | "say">,
   ) {
     this.#location = location;
     this.#start = start;
@@ -170,16 +169,16 @@ class OpenCluster implements Cluster {
       waitForPod: ({ namespace, name }) =>
         this.ready(`${namespace}/pod/${name}`, { timeoutMs: RESTART_LIMIT_MS }),
     });
-    if (location.layout.isKept) return;
+  }
+
+  watchRunner(env: Environment): void {
+    this.#reminder = stopReminder("startCluster()", { env, say: warn });
+    if (this.#location.layout.isKept || !isRunnerChild(env, process.send !== undefined)) return;
     this.#parent = new ParentWatch({
       clock: backgroundClock(),
       isThere: createParentAliveCheck(),
       onGone: () => void this.stop(),
     });
-  }
-
-  scheduleStopReminder(env: Environment): void {
-    this.#reminder = stopReminder("startCluster()", { env, say: warn });
   }
 
   get store(): StoreClient {
@@ -207,7 +206,7 @@ class OpenCluster implements Cluster {
   }
 
   async ready(target: string, options?: ReadyOptions): Promise<KubeObject> {
-    return this.#warnIfSlow(target, options, this.client.ready(target, options));
+    return this.#warnIfSlow(target, options, (timed) => this.client.ready(target, timed));
   }
 
   async logs(target: string, options?: LogOptions): Promise<string> {
@@ -215,7 +214,7 @@ class OpenCluster implements Cluster {
   }
 
   async url(target: string, options?: UrlOptions): Promise<string> {
-    return this.#warnIfSlow(target, options, this.client.url(target, options));
+    return this.#warnIfSlow(target, options, (timed) => this.client.url(target, timed));
   }
 
   async settled({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
@@ -270,9 +269,11 @@ class OpenCluster implements Cluster {
 
   #warnIfSlow<T>(
     target: string,
-    { namespace, timeoutMs = READY_TIMEOUT_MS }: ReadyOptions = {},
-    work: Promise<T>,
+    options: ReadyOptions | undefined,
+    wait: (options: ReadyOptions) => Promise<T>,
   ): Promise<T> {
+    const { namespace, timeoutMs = this.#start.timeoutMs } = options ?? {};
+    const work = wait({ ...options, timeoutMs });
     if (this.#location.layout.isKept) return work;
     const look = (): Promise<unknown> =>
       this.client.ready(target, {

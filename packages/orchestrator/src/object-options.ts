@@ -63,7 +63,7 @@ export const READY_TIMEOUT_MS = 4_000;
 
 /** Options of `ready()`. */
 export interface ReadyOptions extends PlaceOptions {
-  /** Timeout. Default: 4,000. */
+  /** Timeout. Default: 4,000. For `ready()` and `url()` of a `Cluster` outside vitest and Jest: 60,000. */
   readonly timeoutMs?: number;
 }
 

@@ -36,6 +36,20 @@ export class ParentWatch {
 }
 
 /**
+ * Whether a test runner has started this process to run test files in it. Any other program may
+ * outlive its parent. The workers of vitest, Jest and Mocha have a channel to their runner; programs
+ * that a test starts inherit only the variables.
+ */
+export function isRunnerChild(
+  env: Readonly<Record<string, string | undefined>>,
+  hasChannel: boolean,
+): boolean {
+  const isSet = (name: string): boolean => env[name] !== undefined;
+  if (isSet("NODE_TEST_CONTEXT")) return true;
+  return hasChannel && ["VITEST", "JEST_WORKER_ID", "MOCHA_WORKER_ID"].some(isSet);
+}
+
+/**
  * Returns an `isThere` function for the current parent process. When a parent exits, another
  * process becomes the parent, so `process.ppid` changes. Jest gives tests a copy of `process` in
  * which `ppid` never changes, so the function also checks that the pid exists.

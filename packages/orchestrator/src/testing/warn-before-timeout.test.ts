@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it, vi } from "vitest";
-import { reportTimeMs, warnBeforeTimeout } from "./warn-before-timeout.js";
+import { runnerTimes, warnBeforeTimeout } from "./warn-before-timeout.js";
 
 function setUp(spentMs: number) {
   const clock = new VirtualClock();
@@ -56,14 +56,15 @@ it("warnBeforeTimeout() does not warn if the wait has finished or the timeout is
 });
 
 it.each([
-  ["vitest", { VITEST: "true" }, [], 3_300],
-  ["jest", { JEST_WORKER_ID: "1" }, [], 3_300],
-  ["node:test, which has no timeout", { NODE_TEST_CONTEXT: "child-v8" }, [], 30_000],
-  ["node:test with a timeout", {}, ["--no-warnings", "--test-timeout=10000"], 8_300],
-  ["node:test with a timeout as a separate word", {}, ["--test-timeout", "10000"], 8_300],
+  ["vitest", { VITEST: "true" }, [], 3_300, 4_000],
+  ["jest", { JEST_WORKER_ID: "1" }, [], 3_300, 4_000],
+  ["node:test, which has no timeout", { NODE_TEST_CONTEXT: "child-v8" }, [], 30_000, 60_000],
+  ["node:test with the timeout 0", {}, ["--test-timeout=0"], 30_000, 60_000],
+  ["node:test with a timeout", {}, ["--no-warnings", "--test-timeout=10000"], 8_300, 9_000],
+  ["node:test with a timeout as a separate word", {}, ["--test-timeout", "10000"], 8_300, 9_000],
 ])(
-  "reportTimeMs() returns a time shortly before the timeout of %s",
-  (_runner, env, flags, expected) => {
-    expect(reportTimeMs(env, flags)).toBe(expected);
+  "runnerTimes() returns times shortly before the timeout of %s",
+  (_runner, env, flags, tellAfterMs, timeoutMs) => {
+    expect(runnerTimes(env, flags)).toEqual({ tellAfterMs, timeoutMs });
   },
 );

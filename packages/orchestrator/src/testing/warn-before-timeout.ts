@@ -5,6 +5,7 @@
  * appears.
  */
 import { type Clock, errorText } from "@sagong/base";
+import { READY_TIMEOUT_MS } from "../object-options.js";
 
 /** The default time limit for a test in vitest and jest. */
 const USUAL_LIMIT_MS = 5_000;
@@ -12,8 +13,8 @@ const USUAL_LIMIT_MS = 5_000;
 const TELL_BEFORE_MS = 1_700;
 /** A test that spends up to this long before it waits still sees the report. */
 const SPENT_MS = 2_000;
-/** Delay before the report if the runner has no time limit, as in node:test. */
-const TELL_LATE_MS = 30_000;
+/** The times for a program, and for a runner without a time limit, such as node:test. */
+const WITHOUT_LIMIT: RunnerTimes = { tellAfterMs: 30_000, timeoutMs: 60_000 };
 
 export interface WarningSchedule {
   readonly clock: Clock;
@@ -28,19 +29,27 @@ export interface WarningSchedule {
   readonly say: (text: string) => void;
 }
 
-/**
- * Returns the delay from a cluster's start to the report. The delay depends on the test runner that
- * started this process.
- */
-export function reportTimeMs(
+export interface RunnerTimes {
+  /** Delay from a cluster's start to the report. */
+  readonly tellAfterMs: number;
+  /** Default timeout of `ready()` and `url()`. */
+  readonly timeoutMs: number;
+}
+
+/** Returns the times that fit the time limit of the test runner that started this process. */
+export function runnerTimes(
   env: Readonly<Record<string, string | undefined>>,
   nodeFlags: readonly string[],
-): number {
-  if (env["VITEST"] !== undefined || env["JEST_WORKER_ID"] !== undefined)
-    return USUAL_LIMIT_MS - TELL_BEFORE_MS;
-  // `node --test` passes its flags on to each test file.
-  const [, limit] = /^--test-timeout[=\n](\d+)$/m.exec(nodeFlags.join("\n")) ?? [];
-  return limit === undefined ? TELL_LATE_MS : Number(limit) - TELL_BEFORE_MS;
+): RunnerTimes {
+  // `node --test` passes its flags on to each test file. The value 0 means no limit.
+  const [, flag = 0] = /^--test-timeout[=\n](\d+)$/m.exec(nodeFlags.join("\n")) ?? [];
+  const hasUsualLimit = env["VITEST"] !== undefined || env["JEST_WORKER_ID"] !== undefined;
+  const limitMs = hasUsualLimit ? USUAL_LIMIT_MS : Number(flag);
+  if (limitMs === 0) return WITHOUT_LIMIT;
+  return {
+    tellAfterMs: limitMs - TELL_BEFORE_MS,
+    timeoutMs: Math.max(READY_TIMEOUT_MS, limitMs - (USUAL_LIMIT_MS - READY_TIMEOUT_MS)),
+  };
 }
 
 /**
