@@ -7,7 +7,7 @@ import { OutgoingAgent } from "@sagong/base/real";
 
 export interface HttpsRequest extends Pick<
   RequestOptions,
-  "ca" | "cert" | "key" | "rejectUnauthorized" | "servername"
+  "ca" | "cert" | "key" | "rejectUnauthorized" | "servername" | "checkServerIdentity"
 > {
   readonly headers?: Readonly<Record<string, string>>;
   /** JSON body. With a body, the method is POST. */

@@ -1,3 +1,4 @@
+import { serverNameOptions } from "@sagong/base/real";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { type HttpsResponse, sendHttpsRequest } from "./https-request.js";
 
@@ -18,6 +19,6 @@ export function postToWebhook(
     cert: certData,
     key: keyData,
     rejectUnauthorized: !skipTlsVerify,
-    servername: tlsServerName,
+    ...serverNameOptions(tlsServerName),
   });
 }

@@ -9,6 +9,7 @@ import {
   KEEP_ALIVE_OPTIONS,
   openProxyTunnel,
   outgoingSettings,
+  serverNameOptions,
   trustOptions,
 } from "@sagong/base/real";
 import { usesTls } from "./choose-context.js";
@@ -45,6 +46,6 @@ export function tlsOptionsOf(config: Kubeconfig): ConnectionOptions {
     cert,
     key,
     rejectUnauthorized: !skipTlsVerify,
-    ...(tlsServerName === undefined ? {} : { servername: tlsServerName }),
+    ...serverNameOptions(tlsServerName),
   };
 }

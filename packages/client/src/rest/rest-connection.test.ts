@@ -227,3 +227,20 @@ it("trusts a kubeconfig's intermediate CA without its root", async () => {
   });
   expect(await secure.json({ method: "GET", path: "/" })).toEqual({});
 });
+
+it("checks an IP address in tls-server-name against the certificate, and does not send it", async () => {
+  const { ca, issue } = testAuthority();
+  const server = createHttpsServer(issue({ addresses: ["10.96.0.1"] }), (request, response) =>
+    response.end(JSON.stringify(Reflect.get(request.socket, "servername"))),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as AddressInfo; // A TCP server's address has this type.
+  const ask = (tlsServerName: string): Promise<unknown> => {
+    const url = `https://127.0.0.1:${port}`;
+    const secure = new RestConnection({ ...config, server: url, caData: ca, tlsServerName });
+    return secure.json({ method: "GET", path: "/" }).finally(() => secure.close());
+  };
+  expect(await ask("10.96.0.1")).toBe(false);
+  await expect(ask("10.96.0.2")).rejects.toThrow("10.96.0.2");
+});

@@ -11,7 +11,12 @@ import type { Stored } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
-import { KEEP_ALIVE_OPTIONS, OutgoingAgent, readStream } from "@sagong/base/real";
+import {
+  KEEP_ALIVE_OPTIONS,
+  OutgoingAgent,
+  readStream,
+  serverNameOptions,
+} from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 import type { Refusal } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -220,7 +225,7 @@ function tlsOptions({ tls, isAnyServerTrusted }: ExtenderSettings): object {
     ca: read(tls.caData, tls.caFile),
     cert: read(tls.certData, tls.certFile),
     key: read(tls.keyData, tls.keyFile),
-    servername: tls.serverName || undefined,
+    ...serverNameOptions(tls.serverName),
   };
   const given = Object.entries(pairs).filter(([, value]) => value !== undefined);
   return { ...Object.fromEntries(given), rejectUnauthorized: !isAnyServerTrusted };
