@@ -16,6 +16,7 @@ const alias = [
 ];
 
 const PACKAGE_TEST = "test/package/package.test.ts";
+const PACKAGE_JOURNEY = "test/package/host-projects.test.ts";
 const MIXED_PLANES_TEST = "test/machines/mixed-planes.test.ts";
 const KEEP_LOGS = "test/support/keep-logs.ts";
 
@@ -55,6 +56,14 @@ const systemSettings = {
   pool: hasOwnNetworks ? ownNetworkPool : "forks",
   testTimeout: 300_000,
   hookTimeout: 300_000,
+};
+
+/** These tests pack, and install from npm. Therefore they stay in the machine's network. */
+const packageSettings = {
+  setupFiles: [KEEP_LOGS],
+  ...longSettings,
+  testTimeout: 600_000,
+  hookTimeout: 600_000,
 };
 
 export default defineConfig({
@@ -121,6 +130,7 @@ export default defineConfig({
         test: {
           name: "journeys",
           include: JOURNEYS,
+          exclude: [PACKAGE_JOURNEY],
           ...systemSettings,
           sequence: { groupOrder: 3 },
           // Each of these files needs about one processor.
@@ -130,13 +140,18 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Packs, and installs from npm. Therefore it stays in the machine's network.
           name: "package",
           include: [PACKAGE_TEST],
-          setupFiles: [KEEP_LOGS],
-          ...longSettings,
-          testTimeout: 600_000,
-          hookTimeout: 600_000,
+          ...packageSettings,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "package-journeys",
+          include: [PACKAGE_JOURNEY],
+          ...packageSettings,
+          sequence: { groupOrder: 4 },
         },
       },
     ],

@@ -5,6 +5,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { copyDeclarations } from "./bundle/copy-declarations.mjs";
+import { writeCommonJsEntries } from "./bundle/host-entries.mjs";
 import { findLibraries, formatLicences } from "./bundle/libraries.mjs";
 import { formatSbom, packageSbom } from "./bundle/sbom.mjs";
 import { commitOf } from "./stamp-commit.mjs";
@@ -26,6 +27,10 @@ if (!isInstallInClone()) {
     ({ types }) => types?.replace("./dist/types/", "") ?? [],
   );
   copyDeclarations({ root, folder: `${folder}/types`, entries });
+  const required = Object.values(exports).flatMap(
+    (one) => one.require?.replace("./dist/", "") ?? [],
+  );
+  writeCommonJsEntries(folder, required);
   const libraries = findLibraries(root, [...programs, ...page]);
   writeFileSync(`${folder}/LICENCES.txt`, formatLicences(libraries));
   const { packages } = JSON.parse(readFileSync(`${root}package-lock.json`, "utf8"));

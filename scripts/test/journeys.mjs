@@ -10,6 +10,7 @@ export const JOURNEYS = [
   "test/deploy/service.test.ts",
   "test/deploy/servers.test.ts",
   "test/kubernetes/scenarios.test.ts",
+  "test/package/host-projects.test.ts",
   "test/machines/control-plane.test.ts",
   "test/console/oncall.test.ts",
   "test/matrix/matrix.test.ts",

@@ -33,7 +33,7 @@ const SLOWEST = [
 ];
 
 /** A worker is replaced when the project changes, so each project's files stay together. */
-const PROJECTS = ["unit", "package", "system", "long", "alone", "journeys"];
+const PROJECTS = ["unit", "package", "system", "long", "alone", "journeys", "package-journeys"];
 
 /** `npm run verify -- flakes --shuffle` asks for a random order in each project. */
 const shuffleSeed = process.env["TEST_SHUFFLE"] === "true" ? process.env["TEST_SEED"] : undefined;

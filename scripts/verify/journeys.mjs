@@ -14,5 +14,5 @@ const HELP = `npm run verify -- journeys [PATH …]
 
 const { words } = readCommandLine(HELP, {}, { mayHaveWords: true });
 prepare();
-const { hasPassed } = await runTests({ words: ["--project=journeys", ...words] });
+const { hasPassed } = await runTests({ words: ["--project=*journeys", ...words] });
 process.exitCode = hasPassed ? 0 : 1;

@@ -15,9 +15,9 @@ import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { connectAgent } from "../support/mcp-agent.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
-import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
+import { addHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.js";
+import { pack, PACK_LIMIT_MS, type PackResult } from "./support/pack.js";
 import { FreshInstall } from "./support/stranger.js";
 import { findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
@@ -26,28 +26,15 @@ const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
 /** Shipped files: the program, its chunks, the console, data, install scripts, types, protos, licences. */
 const SHIPPED =
-  /^(?:package\.json|README\.md|LICENSE|proto\/.+\.proto|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
+  /^(?:package\.json|README\.md|LICENSE|proto\/.+\.proto|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.c?js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|chunks\/[a-z0-9-]+\.js|types\/(?:.+\.d\.ts|package\.json)|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
 /** Catches files and libraries that get into the package by accident. It has 3.4 MB. */
 const PACKED_BYTES_MAX = 3_500_000;
-/** Packing compiles and bundles, while other tests run. */
-const PACK_LIMIT_MS = 300_000;
-
-interface PackResult {
-  readonly filename: string;
-  readonly size: number;
-  readonly unpackedSize: number;
-  readonly files: readonly { readonly path: string; readonly size: number }[];
-}
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-package-"));
 let packed: PackResult;
 
 beforeAll(async () => {
-  const args = ["pack", "--json", "--pack-destination", folder];
-  const options = { cwd: root, timeoutMs: PACK_LIMIT_MS };
-  const { code, stdout, stderr } = await run("npm", args, options);
-  if (code !== 0) throw new Error(`npm pack failed:\n${stderr}`);
-  [packed] = JSON.parse(stdout) as [PackResult]; // npm documents this format.
+  packed = await pack(folder);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -70,9 +57,9 @@ describe("npm pack", () => {
     expect(loadedBytes(join(root, "dist"), command)).toBeLessThan(kilobytes * 1_000);
   });
 
-  it("imports neither node:http nor node:tls, whose lazy exports slow a start down", () => {
+  it("imports no module of Node that a test can mock, or whose lazy exports slow a start down", () => {
     const read = (name: string): string => readFileSync(join(root, "dist/chunks", name), "utf8");
-    const eager = /^import .*"node:(?:http|tls)";$/m;
+    const eager = /^import .*"node:(?:https?|net|tls|timers\/promises)";$/m;
     expect(listChunks().filter((name) => eager.test(read(name)))).toEqual([]);
   });
 
@@ -109,22 +96,29 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
       user.remove();
     }
   });
+});
 
-  it.runIf(REPEATS_ALL)(
-    "from a tarball: every test runner starts clusters, and leaves nothing behind",
-    async () => {
-      const user = new FreshInstall();
-      try {
-        await user.install(join(folder, packed.filename));
-        await installRunners(user);
-        for (const runner of RUNNERS) expect(await runExample(user, runner)).toMatch(runner.passed);
-        // Files of jest do not count.
-        expect(user.leftovers().filter((name) => name.startsWith("sagong"))).toEqual([]);
-      } finally {
-        user.remove();
-      }
-    },
-  );
+// test/package/host-projects.test.ts has the slower cases.
+describe("a project without install scripts and native add-ons", () => {
+  const user = new FreshInstall();
+  beforeAll(async () => {
+    await user.install("--ignore-scripts", join(folder, packed.filename), LIBRARIES.nock);
+    await user.shell("find node_modules -name '*.node' -delete");
+    addHostFiles(user);
+  });
+  afterAll(() => user.remove());
+
+  it("vitest: fakes of everything, and nock, do not reach a cluster", async () => {
+    await runSpec(user, "vitest", { seeds: [0], mocks: ["nock"] });
+  });
+
+  it("node:test with CommonJS: fakes that the seed draws do not reach a cluster", async () => {
+    await runSpec(user, "node:test", { seeds: [SEED], mocks: [] });
+  });
+
+  it("a cluster outlives the script that started its program", async () => {
+    expect(await user.shell("sh background.sh")).toBe("answers\n");
+  });
 });
 
 describe.skipIf(!hasBareRoots())("npm run release", () => {
@@ -235,6 +229,9 @@ async function compile(user: FreshInstall): Promise<void> {
     const args = [tsc, "--strict", "--noEmit", "--module", ...module, ...types, "entries.ts"];
     expect((await user.run(process.execPath, args)).stdout).toBe("");
   }
+  writeFileSync(join(user.project, "entries.cts"), source);
+  const required = [tsc, "--strict", "--noEmit", "--module", "Node16", "entries.cts"];
+  expect((await user.run(process.execPath, required)).stdout).toBe("");
   const plain = [tsc, "--strict", "--noEmit", "--module", "NodeNext", "--target", "ES2022"];
   expect((await user.run(process.execPath, [...plain, "entries.ts"])).stdout).toBe("");
 }

@@ -57,6 +57,7 @@ export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
 export { formatCount } from "./counted.js";
 export { hostAndPort, urlHost } from "./host-and-port.js";
 // Objects and collections
+export { isError } from "./is-error.js";
 export { isPromise } from "./is-promise.js";
 export { isRecord, recordOrEmpty } from "./is-record.js";
 export { addToGroup, groupBy } from "./group-by.js";

@@ -6,6 +6,8 @@
  * - `warn`: something failed and is being retried or worked around.
  * - `error`: something failed and a person must look at it.
  */
+import { isError } from "./is-error.js";
+
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
 export type LogValue = string | number | bigint | boolean | undefined | null;
@@ -54,5 +56,5 @@ export const silentLogger: Logger = createLogger("error", () => {});
 
 /** The text of an unknown thrown value, for a log field. */
 export function errorText(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }

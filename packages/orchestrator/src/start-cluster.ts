@@ -1,3 +1,4 @@
+import { callerGlobal } from "@sagong/base/real";
 import type { Cluster } from "./cluster.js";
 import type { ClusterSettings } from "./cluster-location.js";
 
@@ -8,5 +9,5 @@ import type { ClusterSettings } from "./cluster-location.js";
  */
 export async function startCluster(settings: ClusterSettings = {}): Promise<Cluster> {
   const { openCluster } = await import("./cluster.js"); // Not needed for a store alone.
-  return openCluster({ dataDir: ".sagong", ...settings }, process.env);
+  return openCluster({ dataDir: ".sagong", ...settings }, callerGlobal().process.env);
 }

@@ -7,8 +7,10 @@ import { createHash } from "node:crypto";
 import { join, resolve, sep } from "node:path";
 import { rolldown } from "rolldown";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
+import { allowBundling } from "./host-entries.mjs";
 import { packageOf } from "./libraries.mjs";
 import { mergeChunks } from "./merge-chunks.mjs";
+import { unfakedGlobals, unfakedModulesPlugin } from "./unfaked-platform.mjs";
 
 /** Entry → its source file. */
 const ENTRIES = {
@@ -45,6 +47,7 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
   const bundle = await rolldown({
     ...common,
     input: ENTRIES,
+    transform: { inject: unfakedGlobals(root) },
     // Copies files that are read with `new URL("…", import.meta.url)` and corrects their paths.
     experimental: { resolveNewUrlToAsset: true },
     // Chunk groups that omit some of their imported modules need this option. The entries still
@@ -54,7 +57,7 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
       commitPlugin(root),
       workersPlugin(common),
       lazyEntriesPlugin(root),
-      requiredBuiltinsPlugin(root),
+      unfakedModulesPlugin(root),
       tidyOutputPlugin(),
     ],
     onLog: (level, log) => {
@@ -207,29 +210,6 @@ function lazyEntriesPlugin(root) {
 }
 
 /**
- * Loads two of Node's modules with `require`. An `import` evaluates all their lazy exports: Node's
- * WebSocket client with HTTP/2, and the list of root certificates.
- * @param {string} root
- * @returns {import("rolldown").Plugin}
- */
-function requiredBuiltinsPlugin(root) {
-  const prefix = join(root, "packages/builtin-");
-  return {
-    name: "required-builtins",
-    resolveId: {
-      filter: { id: /^node:(?:http|tls)$/ },
-      handler: (source, _, { kind }) =>
-        kind === "import-statement" ? `${prefix}${source.replace("node:", "")}.cjs` : null,
-    },
-    load: {
-      filter: { id: /\/packages\/builtin-\w+\.cjs$/ },
-      handler: (id) =>
-        `module.exports = require("node:${id.slice(prefix.length, -".cjs".length)}");`,
-    },
-  };
-}
-
-/**
  * Removes imports that bind no name. They only run the other chunk's
  * code, and our modules have no side effects when loaded.
  * @returns {import("rolldown").Plugin}
@@ -240,7 +220,7 @@ function tidyOutputPlugin() {
     generateBundle(_, bundle) {
       for (const part of Object.values(bundle)) {
         if (part.type !== "chunk") continue;
-        part.code = part.code.replaceAll(/^import "\.[^"]*";\n/gm, "");
+        part.code = allowBundling(part.code.replaceAll(/^import "\.[^"]*";\n/gm, ""));
       }
     },
   };

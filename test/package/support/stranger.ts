@@ -24,6 +24,10 @@ export class FreshInstall {
     // The tests need no advice from the registry.
     npm_config_audit: "false",
     npm_config_fund: "false",
+    // Only the registry may be contacted.
+    YARN_ENABLE_TELEMETRY: "0",
+    DENO_NO_UPDATE_CHECK: "1",
+    DO_NOT_TRACK: "1",
     KUBECACHEDIR: join(this.#folder, "kubectl"),
   };
 
@@ -43,9 +47,15 @@ export class FreshInstall {
   }
 
   /** Installs a package. Rejects with npm's output. */
-  async install(spec: string): Promise<void> {
-    const outcome = await this.run("npm", ["install", spec], INSTALL_LIMIT_MS);
-    if (outcome.code !== 0) throw new Error(`npm install ${spec} failed:\n${outcome.stderr}`);
+  async install(...words: readonly string[]): Promise<void> {
+    await this.shell(`npm install ${words.map((word) => `'${word}'`).join(" ")}`);
+  }
+
+  /** Runs a shell command in the project, and returns its output. Rejects with the output. */
+  async shell(command: string): Promise<string> {
+    const { code, stdout, stderr } = await this.run("sh", ["-c", command], INSTALL_LIMIT_MS);
+    if (code !== 0) throw new Error(`${command} failed:\n${stdout}${stderr}`);
+    return `${stdout}${stderr}`;
   }
 
   run(program: string, args: readonly string[], timeoutMs?: number): Promise<Outcome> {

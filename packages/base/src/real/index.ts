@@ -1,6 +1,7 @@
 export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
 export { backgroundClock, realClock } from "./real-clock.js";
+export { callerGlobal } from "./caller-global.js";
 export { serverNameOptions } from "./server-name-options.js";
 export { randomSeed } from "./random-seed.js";
 export { isLogDraining, streamLogger } from "./stream-logger.js";

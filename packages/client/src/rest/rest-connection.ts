@@ -203,6 +203,7 @@ export class RestConnection {
       method: request.method,
       headers,
       ...(request.signal ? { signal: request.signal } : {}),
+      ...mockableOption(this.#url),
     });
   }
 
@@ -335,4 +336,12 @@ function errorOf(status: number, text: string): ApiError {
   return new ApiError("InternalError", text.trim() || `HTTP status ${status}`, undefined, {
     code: status,
   });
+}
+
+/**
+ * The package keeps its requests from nock and msw (base/src/real/unfaked/network.ts). A test that
+ * mocks another API server than one in its own process must not reach the real one.
+ */
+function mockableOption({ hostname }: URL): { readonly isMockable: boolean } {
+  return { isMockable: hostname !== "127.0.0.1" };
 }

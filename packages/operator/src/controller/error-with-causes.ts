@@ -1,5 +1,5 @@
 /** Describes an error of an operator's own code. Pure. */
-import { errorText } from "@sagong/base";
+import { errorText, isError } from "@sagong/base";
 
 /** Maximum number of causes. A chain of causes may be a ring. */
 const MAX_CAUSES = 5;
@@ -11,8 +11,8 @@ export function errorWithCauses(error: unknown): string {
   for (let depth = 0; depth <= MAX_CAUSES; depth++) {
     const text = ownText(next);
     if (text !== "" && !parts.some((part) => part.includes(text))) parts.push(text);
-    next = next instanceof Error ? next.cause : undefined;
-    if (!(next instanceof Error) && typeof next !== "string") break;
+    next = isError(next) ? next.cause : undefined;
+    if (!isError(next) && typeof next !== "string") break;
   }
   return parts.join(": ");
 }

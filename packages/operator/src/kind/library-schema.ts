@@ -44,7 +44,7 @@ function completeZod(written: JsonSchema, definition: Tree): JsonSchema {
     const { check, type, pattern, format } = part;
     const name = ZOD_FUNCTIONS[String(check ?? type)];
     if (name !== undefined) schema = markUnchecked(schema, name);
-    if (format === "regex" && pattern instanceof RegExp) {
+    if (format === "regex" && isRegExp(pattern)) {
       schema = withPattern(schema, pattern.source, pattern.flags);
     }
     if (format === "url" && (part["protocol"] ?? part["hostname"])) {
@@ -142,4 +142,9 @@ function markUnchecked(schema: JsonSchema, what: string): JsonSchema {
 
 export function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
+}
+
+/** `instanceof` would miss a pattern from Jest's sandbox. */
+function isRegExp(value: unknown): value is RegExp {
+  return Object.prototype.toString.call(value) === "[object RegExp]";
 }

@@ -1,7 +1,13 @@
 /** Runs controllers in this process, against any Kubernetes cluster. */
 import { hostname } from "node:os";
 import { MetricsRegistry, seededRandom } from "@sagong/base";
-import { randomSeed, realClock, registerProcessMetrics, streamLogger } from "@sagong/base/real";
+import {
+  callerGlobal,
+  randomSeed,
+  realClock,
+  registerProcessMetrics,
+  streamLogger,
+} from "@sagong/base/real";
 import { findKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import type { Controller, RunOptions } from "../controller/controller.js";
 import { HEALTH_PORT, WEBHOOK_PORT } from "../manifests/manifests.js";
@@ -22,7 +28,8 @@ export async function runControllers(
   const recorded = recordedRuns();
   if (recorded) return void recorded.push(...controllers);
   const { kubeconfig, context, namespace, logLevel = "info" } = options;
-  const config = findKubeconfig({ kubeconfig, context, env: process.env });
+  const { env } = callerGlobal().process;
+  const config = findKubeconfig({ kubeconfig, context, env });
   const clock = realClock();
   const logger = streamLogger({ level: logLevel, clock });
   const metrics = new MetricsRegistry();
@@ -30,7 +37,7 @@ export async function runControllers(
   const client = new RestObjectClient(new RestConnection(config), {
     onWarning: (text) => logger.warn("warning of the API server", { text }),
   });
-  const { KUBERNETES_SERVICE_HOST: server, POD_IP: podIp } = process.env;
+  const { KUBERNETES_SERVICE_HOST: server, POD_IP: podIp } = env;
   const isInPod = kubeconfig === undefined && server !== undefined;
   const { leaderElection = isInPod, port = isInPod ? HEALTH_PORT : undefined } = options;
   const { host = isInPod ? podIp : "127.0.0.1" } = options;

@@ -1,3 +1,4 @@
+import { callerGlobal } from "@sagong/base/real";
 import { type Cluster, openCluster } from "../cluster.js";
 import type { ClusterSettings } from "../cluster-location.js";
 
@@ -7,5 +8,5 @@ import type { ClusterSettings } from "../cluster-location.js";
  * can run at the same time.
  */
 export function startCluster(settings: ClusterSettings = {}): Promise<Cluster> {
-  return openCluster(settings, process.env);
+  return openCluster(settings, callerGlobal().process.env);
 }

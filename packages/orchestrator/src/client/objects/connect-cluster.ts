@@ -1,4 +1,4 @@
-import { realClock } from "@sagong/base/real";
+import { callerGlobal, realClock } from "@sagong/base/real";
 import { findKubeconfig } from "@sagong/client/rest";
 import { checkOptions, type OptionNames } from "../../known-options.js";
 import { type ClusterClient, createClusterClient } from "./cluster-client.js";
@@ -30,7 +30,7 @@ const OPTIONS: OptionNames<ConnectClusterOptions> = {
 export function connectCluster(options: ConnectClusterOptions = {}): ClusterClient {
   checkOptions("connectCluster()", options, OPTIONS);
   const { kubeconfig, context, namespace } = options;
-  const config = findKubeconfig({ kubeconfig, context, env: process.env });
+  const config = findKubeconfig({ kubeconfig, context, env: callerGlobal().process.env });
   return createClusterClient(
     { ...config, namespace: namespace ?? config.namespace },
     { clock: realClock(), warn: (text) => process.emitWarning(text, "KubernetesWarning") },
