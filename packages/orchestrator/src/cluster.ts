@@ -30,7 +30,8 @@ import {
   type UrlOptions,
 } from "./object-options.js";
 import type { OpenConsole } from "./open-console.js";
-import { type ClusterSnapshot, Snapshots } from "./reset/snapshots.js";
+import type { ClusterSnapshot } from "./reset/cluster-snapshot.js";
+import { Snapshots } from "./reset/snapshots.js";
 import { type InProcessRun, runSingle } from "./run/run-in-process.js";
 import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
