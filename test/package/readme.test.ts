@@ -69,7 +69,7 @@ describe.skipIf(!findTool("script") || !findTool("zsh"))("in an interactive shel
 
     await first.start(`${next()} ${START_FLAGS}`, READY);
     await second.type(next());
-    expect(await second.type(next())).toMatch(/>web-[-\w]+\n[^]*web scaled/);
+    expect(await second.type(next())).toMatch(/^web-[-\w]+\n[^]*web scaled/m);
     expect(await second.type(next())).toContain("spec.replicas: 5 → 3");
     await repeatUntil(next(), /exit code 1/);
     expect(await second.type(next(), OK_OR_PROBLEM)).toMatch(

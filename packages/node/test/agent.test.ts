@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { CONFIG_MAPS, NODES, PODS, SECRETS } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { IS_LINUX, realClock } from "@sagong/base/real";
 import {
   type AgentCluster,
   conditionOf,
@@ -68,7 +68,7 @@ describe("the node agent", () => {
       hostIP: "127.0.0.1",
       qosClass: "BestEffort",
     });
-    expect(pod.status?.podIP).toMatch(/^127\.101\.\d+\.\d+$/);
+    expect(pod.status?.podIP).toMatch(IS_LINUX ? /^127\.101\.\d+\.\d+$/ : /^127\.0\.0\.1$/);
     expect(statusOf(pod, "main")).toMatchObject({ restartCount: 0, ready: true, started: true });
     expect(statusOf(pod, "main").containerID).toMatch(/^process:\/\/[0-9a-f]{32}$/);
     const path = cluster.logFile(pod, "main");

@@ -135,7 +135,9 @@ function signalGroup(id, signal) {
   try {
     return process.kill(-id, signal);
   } catch (error) {
-    if (/** @type {NodeJS.ErrnoException} */ (error).code === "ESRCH") return false;
+    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+    // macOS answers EPERM for a group that has only zombies.
+    if (code === "ESRCH" || (code === "EPERM" && process.platform === "darwin")) return false;
     throw error;
   }
 }
