@@ -148,7 +148,7 @@ describe("claimDataDir()", () => {
 
   it("reports a file system on which the folder cannot be created", async () => {
     await expect(claimDataDir({ ...options(3), dataDir: "/proc/sagong/x" })).rejects.toThrow(
-      /^Cannot create data directory \/proc\/sagong\/x: ENOENT.*choose another with --data-dir$/,
+      /^Cannot create data directory \/proc\/sagong\/x: E[A-Z]+: .*choose another with --data-dir$/,
     );
   });
 });

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { seededRandom, silentLogger } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { IS_LINUX, realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OnDemandTraffic } from "../on-demand-traffic.js";
 import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
@@ -99,7 +99,8 @@ async function requestService(port: number, { host = HOST, text = "" } = {}): Pr
   return Buffer.concat(parts).toString();
 }
 
-describe("a service over TCP", () => {
+// Services and pods have addresses of their own, but macOS answers only at 127.0.0.1.
+describe.runIf(IS_LINUX)("a service over TCP", () => {
   it("forwards connections from its address and its node port to its endpoints", async () => {
     const rule = await ruleOf([await startEndpoint("a"), await startEndpoint("b")], {
       nodePort: NODE_PORT,
@@ -211,7 +212,7 @@ describe("a service over TCP", () => {
   });
 });
 
-describe("a service with the same port as its pods", () => {
+describe.runIf(IS_LINUX)("a service with the same port as its pods", () => {
   it("leaves the port free for a server that listens on all addresses, even while it starts", async () => {
     const server = createServer((socket) => socket.end("pod"));
     const port = await freePort();
@@ -276,7 +277,7 @@ describe("a service with the same port as its pods", () => {
   });
 });
 
-describe("a port that is in use", () => {
+describe.runIf(IS_LINUX)("a port that is in use", () => {
   it("is reported, does not block other ports, and is retried", async () => {
     const holder = createServer().listen({ host: HOST, port: 0 });
     await once(holder, "listening");
@@ -310,7 +311,7 @@ describe("a port that is in use", () => {
   });
 });
 
-describe("a service over UDP", () => {
+describe.runIf(IS_LINUX)("a service over UDP", () => {
   it("replies from the service's address, keeps a client on one endpoint, and skips refusing endpoints", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
     const endpoints = [gone, await startEchoServer("a"), await startEchoServer("b")];

@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { IS_LINUX } from "@sagong/base/real";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { readTar, type TarEntry } from "./read-tar.js";
 import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "./write-tar.js";
@@ -111,7 +112,8 @@ describe("readTar()", () => {
     ).rejects.toThrow(error);
   });
 
-  it.each(["gnu", "posix", "ustar"])(
+  // The options are those of GNU tar, which macOS lacks.
+  it.runIf(IS_LINUX).each(["gnu", "posix", "ustar"])(
     "reads archives that tar writes in the format %s, in chunks of any size",
     async (format) => {
       const dir = mkdtempSync(join(tmpdir(), "sagong-tar-"));
