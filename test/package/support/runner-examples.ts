@@ -25,6 +25,12 @@ export const RUNNERS: readonly Runner[] = [
     passed: /Tests .*1 passed/,
   },
   {
+    mark: "test as base",
+    file: "fixture.test.ts",
+    command: `npx vitest run fixture.test.ts ${PATIENTLY} --hookTimeout=30000`,
+    passed: /Tests .*2 passed/,
+  },
+  {
     mark: 'from "node:test"',
     file: "node.test.js",
     command: "node --test node.test.js",

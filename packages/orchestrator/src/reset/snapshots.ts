@@ -15,6 +15,7 @@ import { type Clock, delay } from "@sagong/base";
 import type { KeyValue } from "@sagong/kv/client";
 import { ClusterError } from "../layout/options.js";
 import type { ResetParts } from "../run/run-in-process.js";
+import type { ClusterSnapshot } from "./cluster-snapshot.js";
 import {
   DEFINITIONS,
   OBJECTS,
@@ -23,12 +24,6 @@ import {
   type ResetPlan,
   type StoreContents,
 } from "./plan-reset.js";
-
-/** A state of a cluster, to which `reset()` returns. */
-export interface ClusterSnapshot {
-  /** The store's revision at the time of the snapshot. Objects call it `resourceVersion`. */
-  readonly revision: number;
-}
 
 export interface SnapshotsDependencies extends ResetParts {
   readonly clock: Clock;
@@ -46,7 +41,7 @@ const REST_MS = 100;
 /** A cluster with a crashing pod or a busy operator never rests. */
 const REST_LIMIT_MS = 3_000;
 const WRITES_AT_ONCE = 256;
-/** As a key and as the end of a range, this byte selects all keys. */
+/** The range from this byte to this byte has all keys. */
 const ALL = new Uint8Array([0]);
 
 export class Snapshots {
