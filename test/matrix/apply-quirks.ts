@@ -73,6 +73,8 @@ export async function applyQuirks(
   ]).withVariables({
     ...variablesOf(`${top}/kit`, quirks.missing === "runc" ? { ...row, runc: "debian" } : row),
     ...(hasHome ? { HOME: home } : {}),
+    // Without a locale, fish cannot search a PATH with Korean letters.
+    ...(quirks.shell === "fish" ? { LANG: "C.UTF-8" } : {}),
     TMPDIR: `${top}/tmp`,
     SHELL: `/usr/bin/${quirks.shell}`,
   });

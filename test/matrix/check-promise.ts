@@ -72,12 +72,15 @@ async function useCluster(stage: Stage, noteTraces: () => Promise<void>): Promis
   const { quirks, user, report } = stage;
   report("start");
   const startedMs = performance.now();
-  const { code, stdout, stderr } = await user.run(startCommand(stage));
+  // Only the shell writes to standard error, for example fish about a missing home.
+  const { code, stdout: said, stderr } = await user.run(startCommand(stage));
   const tookMs = performance.now() - startedMs;
-  const said = `${stderr}${stdout}`;
   if (code !== 0) {
     const [first = ""] = said.split("\n").filter((line) => !/ … (?:[\d.]+ s|failed)?$/.test(line));
-    assert.ok(isExcused(first, quirks), `the first message has no cause and cure:\n${said}`);
+    assert.ok(
+      isExcused(first, quirks),
+      `the first message has no cause and cure:\n${said}${stderr}`,
+    );
     const timing = `after ${(tookMs / 1000).toFixed(1)} s at load ${loadavg()[0]?.toFixed(1)}`;
     assert.ok(tookMs <= MESSAGE_LIMIT_MS, `the message came only ${timing}`);
     return `refused ${timing}: ${first}`;
@@ -99,7 +102,7 @@ async function useCluster(stage: Stage, noteTraces: () => Promise<void>): Promis
 function startCommand({ row, quirks }: Stage): string {
   const registry = `--insecure-registry=${REGISTRY}`;
   if (quirks.encrypt === "no")
-    return `exec "$SHELL" -c 'sagong start --detach --network=${row.network} ${registry}'`;
+    return `exec "$SHELL" -c 'sagong start --detach --network=${row.network} ${registry} 2>&1' </dev/null`;
   return `setsid sagong init --encrypt --skip-token-print ${registry} >init.log 2>&1 </dev/null &
     until [ -f .sagong/env ]; do kill -0 $! 2>/dev/null || { cat init.log; exit 1; }; sleep 0.1; done`;
 }
@@ -147,7 +150,7 @@ async function killTest({ quirks, user, installed, report }: Stage): Promise<voi
 }
 
 function typeInShell({ user }: Stage, line: string): Promise<string> {
-  return user.withVariables({ LINE: line }).runOrThrow('exec "$SHELL" -c "$LINE"');
+  return user.withVariables({ LINE: line }).runOrThrow('exec "$SHELL" -c "$LINE" </dev/null');
 }
 
 function isExcused(message: string, quirks: Partial<Quirks>): boolean {
