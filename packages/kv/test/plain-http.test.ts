@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { json } from "node:stream/consumers";
 import { encodeUtf8 } from "@sagong/base";
+import { IS_LINUX } from "@sagong/base/real";
 import { FileDescriptorProto, ServerReflectionService } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KvService, PutRequest } from "../src/gen/rpc.js";
@@ -71,6 +72,7 @@ describe("the client port", () => {
         const names = new Set((await get("/metrics")).match(/^\w+/gm));
         return METRICS.trim()
           .split(/\s+/)
+          .filter((name) => IS_LINUX || !/^os_fd_|^process_virtual_/.test(name)) // From /proc.
           .filter((name) => !names.has(name));
       })
       .toEqual([]);

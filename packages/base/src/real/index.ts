@@ -1,5 +1,5 @@
-export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
+export { buildInfo, registerBuildInfo } from "./build-info.js";
 export { backgroundClock, realClock } from "./real-clock.js";
 export { callerGlobal } from "./caller-global.js";
 export { serverNameOptions } from "./server-name-options.js";

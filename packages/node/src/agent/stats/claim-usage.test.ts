@@ -17,7 +17,7 @@ const DRIVER = "disks.example.com";
 let dir: string;
 let link: string;
 beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), "usage-")); // macOS allows a socket's path only 103 bytes.
+  dir = mkdtempSync(join(tmpdir(), "du-")); // macOS allows a socket's path only 103 bytes.
   link = join(dir, "link");
   mkdirSync(join(dir, "volume"));
   symlinkSync(join(dir, "volume"), link);
