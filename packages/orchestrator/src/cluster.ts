@@ -166,6 +166,7 @@ class OpenCluster implements Cluster {
     this.#snapshots = new Snapshots({
       ...running,
       clock: start.clock,
+      isInMemory: !location.layout.isKept,
       withoutOwnControllers: (work) => this.#controllers?.whileStopped(work) ?? work(),
       waitForPod: ({ namespace, name }) =>
         this.ready(`${namespace}/pod/${name}`, { timeoutMs: RESTART_LIMIT_MS }),

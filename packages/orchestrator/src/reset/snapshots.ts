@@ -13,6 +13,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady } from "@sagong/api/types";
 import { type Clock, delay } from "@sagong/base";
 import type { KeyValue } from "@sagong/kv/client";
+import { RpcError, StatusCode } from "@sagong/rpc";
 import { ClusterError } from "../layout/options.js";
 import type { ResetParts } from "../run/run-in-process.js";
 import type { ClusterSnapshot } from "./cluster-snapshot.js";
@@ -27,6 +28,8 @@ import {
 
 export interface SnapshotsDependencies extends ResetParts {
   readonly clock: Clock;
+  /** Whether the store's history lives in memory, where thousands of tests would fill it. */
+  readonly isInMemory: boolean;
   /** Runs the work while the controllers of `startCluster({ controllers })` are stopped. */
   readonly withoutOwnControllers: <T>(work: () => Promise<T>) => Promise<T>;
   readonly waitForPod: (pod: ObjectKey) => Promise<unknown>;
@@ -41,6 +44,8 @@ const REST_MS = 100;
 /** A cluster with a crashing pod or a busy operator never rests. */
 const REST_LIMIT_MS = 3_000;
 const WRITES_AT_ONCE = 256;
+/** In memory, a reset keeps between this many revisions and twice as many. */
+const KEPT_REVISIONS = 5_000;
 /** The range from this byte to this byte has all keys. */
 const ALL = new Uint8Array([0]);
 
@@ -48,6 +53,7 @@ export class Snapshots {
   readonly #dependencies: SnapshotsDependencies;
   readonly #contents = new WeakMap<ClusterSnapshot, StoreContents>();
   #latest: ClusterSnapshot | undefined;
+  #compacted = 0;
   #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(dependencies: SnapshotsDependencies) {
@@ -98,7 +104,8 @@ export class Snapshots {
     const remove = (name: string): Promise<unknown> =>
       api.store.deleteRange({ key: Buffer.from(name, "latin1") });
     // Definitions go last, so that their watches report the deleted objects before they end.
-    const { deleted } = this.#plan(snapshot, await this.#read());
+    const before = await this.#read();
+    const { deleted } = this.#plan(snapshot, before);
     await inGroups(
       deleted.filter((name) => !name.startsWith(DEFINITIONS)),
       remove,
@@ -121,7 +128,20 @@ export class Snapshots {
       },
     );
     await api.catchUp();
+    await this.#compact(before.revision - KEPT_REVISIONS);
     return restarted;
+  }
+
+  async #compact(revision: number): Promise<void> {
+    const { api, isInMemory } = this.#dependencies;
+    if (!isInMemory || revision < this.#compacted + KEPT_REVISIONS) return;
+    this.#compacted = revision;
+    try {
+      await api.store.compact({ revision });
+    } catch (error) {
+      // Out of range: the API server or the test has compacted further already.
+      if (!(error instanceof RpcError && error.code === StatusCode.outOfRange)) throw error;
+    }
   }
 
   /** A key ends with its lease, so it does not return after the lease has ended. */

@@ -28,7 +28,7 @@ describe("signalProcess()", () => {
 });
 
 describe("isSameProcess() on a system without /proc", () => {
-  const { pid } = process;
+  const { ppid: pid } = process;
   let macos: typeof Identity;
   beforeEach(async () => {
     vi.resetModules();

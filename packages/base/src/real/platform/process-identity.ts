@@ -18,6 +18,8 @@ export interface ProcessIdentity {
 }
 
 const UNKNOWN_START = "unknown";
+/** Saves a call of `ps` each time that this process reads its own lock. */
+let ownIdentity: ProcessIdentity | undefined;
 
 /**
  * The identity of a running process; undefined if it does not exist or is a zombie. On Windows, a
@@ -25,7 +27,9 @@ const UNKNOWN_START = "unknown";
  */
 export function identifyProcess(pid: number): ProcessIdentity | undefined {
   if (IS_WINDOWS) return pid === process.pid ? { pid, startTime: openOwnPipe() } : undefined;
-  return hasProc() ? identifyByProc(pid) : identifyByPs(pid, FIXED_FORMAT);
+  if (hasProc()) return identifyByProc(pid);
+  if (pid !== process.pid) return identifyByPs(pid, FIXED_FORMAT);
+  return (ownIdentity ??= identifyByPs(pid, FIXED_FORMAT));
 }
 
 export function isSameProcess({ pid, startTime }: ProcessIdentity): boolean {

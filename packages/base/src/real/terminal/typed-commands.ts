@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { delimiter, join, relative } from "node:path";
+import { delimiter, join, relative, sep } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -18,6 +18,7 @@ export function rewriteCommandHints(text: string, env: Environment): string {
     .map((folder) => join(folder, "sagong"))
     .find((path) => existsSync(path));
   if (program === undefined) return text;
-  const typed = quoteIfNeeded(relative("", program));
+  // Backslashes would need quotes, and PowerShell runs no quoted word.
+  const typed = quoteIfNeeded(relative("", program).replaceAll(sep, "/"));
   return text.replaceAll(/(?<![-\w./])sagong (?=[a-z])/g, () => `${typed} `);
 }
