@@ -12,7 +12,10 @@ process.execArgv = process.execArgv.filter((word) => !word.endsWith("darwin.cjs"
 
 /** Libraries choose their native builds by the platform, so they and Node itself learn the truth. */
 function platform() {
-  const { prepareStackTrace, stackTraceLimit } = Error;
+  const [prepareStackTrace, stackTraceLimit] = [
+    Reflect.get(Error, "prepareStackTrace"),
+    Error.stackTraceLimit,
+  ];
   Object.assign(Error, { prepareStackTrace: (_, calls) => calls, stackTraceLimit: 2 });
   const caller = new Error().stack[1]?.getFileName() ?? "";
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
