@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { deployCommand } from "./deploy-command.js";
-import { findVerb } from "./find-verb.js";
+import { findMistypedVerb, findVerb } from "./find-verb.js";
 
 it("advises a server before it builds, if there is no cluster", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-deploy-"));
@@ -33,6 +33,15 @@ it.each([
   ["root@a status", undefined],
 ])("findVerb() finds in %s the verb %s", (line, verb) => {
   expect(findVerb(line.split(" "), [])?.verb).toBe(verb);
+});
+
+it.each([
+  ["lgos", "logs"],
+  ["restrat", "restart"],
+  ["root@lgos", undefined],
+  ["database", undefined],
+])("findMistypedVerb() takes %s for %s", (word, verb) => {
+  expect(findMistypedVerb(word)).toBe(verb);
 });
 
 it.each([

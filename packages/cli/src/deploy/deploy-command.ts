@@ -13,7 +13,7 @@ import { Command as Program } from "commander";
 import { createProgram } from "../command-line.js";
 import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { addAcmeFlags } from "./acme-flags.js";
-import { findVerb, VERB_SUMMARIES } from "./find-verb.js";
+import { findMistypedVerb, findVerb, VERB_SUMMARIES } from "./find-verb.js";
 import { addReleaseFlags } from "./release-flags.js";
 
 const EXAMPLES = `
@@ -73,8 +73,12 @@ export const deployCommand: Command = async (args, io) => {
         `${path} is no server: expected user@host, or -f ${quoteIfNeeded(path)}`,
       );
     const [first = ""] = servers;
-    if (Object.hasOwn(VERB_SUMMARIES, first) && flags.yes)
-      context.progress.say(`"${first}" is taken as the name of a server, not as a command.`);
+    const isVerb = Object.hasOwn(VERB_SUMMARIES, first);
+    const meant = isVerb ? undefined : findMistypedVerb(first);
+    if ((isVerb && flags.yes) || meant !== undefined) {
+      const hint = meant === undefined ? "" : ` Did you mean sagong deploy ${meant}?`;
+      context.progress.say(`"${first}" is taken as the name of a server, not as a command.${hint}`);
+    }
     return deployProject(servers, flags, context);
   });
 };

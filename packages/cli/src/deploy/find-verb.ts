@@ -5,6 +5,7 @@ import { defaultDataDir } from "@sagong/apps/project";
 import { CommandError } from "@sagong/client/session";
 import type { Option } from "commander";
 import { splitVerb } from "../dev/verbs/split-verb.js";
+import { similarCommand } from "../similar-command.js";
 
 export const VERB_SUMMARIES: Readonly<Record<string, string>> = {
   ps: "list the services and their state",
@@ -30,6 +31,12 @@ export function findVerb(
   const split = splitVerb(args, { verbs, options }, (word) => servers.includes(word));
   const isFirstServer = servers.length === 0 && /^(?:--yes|-y)$/.test(split?.args.join(" ") ?? "");
   return isFirstServer ? undefined : split;
+}
+
+/** The verb that a plain word resembles, unless a remembered server has that name. */
+export function findMistypedVerb(word: string): string | undefined {
+  if (!/^[a-z]{3,}$/.test(word) || rememberedServers().includes(word)) return undefined;
+  return similarCommand(word, Object.keys(VERB_SUMMARIES));
 }
 
 function rememberedServers(): readonly string[] {
