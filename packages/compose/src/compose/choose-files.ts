@@ -80,7 +80,7 @@ export function withEnvFiles(
   paths: readonly string[],
   { files, remarks }: Pick<FileSelection, "files" | "remarks">,
 ): Variables {
-  const onWarning = (place: string, text: string): void => remarks.addWarning(place, text);
+  const onWarning = remarks.addWarning.bind(remarks);
   let earlier: Variables = {};
   for (const source of paths) {
     const found = parseDotenv(files.text(source), { source, around, earlier, onWarning });

@@ -117,7 +117,7 @@ function withFileVariables(
     value === null ? [] : [[name, value] as const],
   );
   const around = { ...Object.fromEntries(own), ...variables };
-  const onWarning = (place: string, text: string): void => remarks.addWarning(place, text);
+  const onWarning = remarks.addWarning.bind(remarks);
   let earlier: Variables = {};
   return mapEntries(asMap(service.tree("env_file")), (entry) => {
     const { at = "", ...rest } = asMap(entry);
@@ -145,7 +145,7 @@ function withFileVariables(
 }
 
 function fileLabels(service: Fields, { files, remarks }: CompletionContext): SourceMap {
-  const onWarning = (place: string, text: string): void => remarks.addWarning(place, text);
+  const onWarning = remarks.addWarning.bind(remarks);
   let labels: Readonly<Record<string, string>> = {};
   for (const source of service.texts("label_file")) {
     if (files.kindOf(source) !== "file")

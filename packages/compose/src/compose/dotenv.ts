@@ -13,7 +13,7 @@ export interface DotenvOptions {
   readonly earlier?: Variables;
   /** Whether values are used literally, including quotes and dollar signs. */
   readonly isRaw?: boolean;
-  readonly onWarning?: (place: string, text: string) => void;
+  readonly onWarning?: (place: string, text: string, more?: { readonly isUnset: true }) => void;
 }
 
 /** The variables that the file sets. Throws `ImportError`. */
@@ -124,7 +124,9 @@ class DotenvReader {
       path: this.#place,
       inserted: this.#inserted,
       onMissing: (name) =>
-        this.#warn(`uses the variable ${name}, which is not set: it is replaced by an empty text`),
+        this.#warn(`uses the variable ${name}, which is not set: it is replaced by an empty text`, {
+          isUnset: true,
+        }),
     });
   }
 
@@ -141,8 +143,8 @@ class DotenvReader {
     this.#warn(`${why}: that text is ignored`);
   }
 
-  #warn(text: string): void {
-    this.#options.onWarning?.(this.#place, text);
+  #warn(text: string, more?: { readonly isUnset: true }): void {
+    this.#options.onWarning?.(this.#place, text, more);
   }
 
   /** Consumes the pattern if the remaining text begins with it. */

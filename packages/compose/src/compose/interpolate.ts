@@ -46,6 +46,7 @@ export function interpolateTree(
         remarks.addWarning(
           path,
           `uses the variable ${name}, which is not set: it is replaced by an empty text`,
+          { isUnset: true },
         );
       },
     });

@@ -34,6 +34,7 @@ export function variablesOf(
       context.remarks.addNote(
         memberPath(service.at("environment"), name),
         "has no value in the file, and is not set in the shell",
+        { isUnset: true },
       );
     }
   }

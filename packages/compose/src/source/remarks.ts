@@ -8,6 +8,8 @@ export interface Remark {
   /** Whether the note asks the user to build an image. */
   readonly isBuild?: boolean;
   readonly skipsService?: boolean;
+  /** Whether a value is missing because a variable is not set. */
+  readonly isUnset?: boolean;
 }
 
 export class Remarks {
@@ -23,11 +25,19 @@ export class Remarks {
     return [...this.#all.values()];
   }
 
-  addWarning(path: string, text: string, more: Pick<Remark, "skipsService"> = {}): void {
+  addWarning(
+    path: string,
+    text: string,
+    more: Pick<Remark, "isUnset" | "skipsService"> = {},
+  ): void {
     this.#add({ path, text, isLoss: true, ...more });
   }
 
-  addNote(path: string, text: string, more: Pick<Remark, "isBuild" | "skipsService"> = {}): void {
+  addNote(
+    path: string,
+    text: string,
+    more: Pick<Remark, "isBuild" | "isUnset" | "skipsService"> = {},
+  ): void {
     this.#add({ path, text, isLoss: false, ...more });
   }
 

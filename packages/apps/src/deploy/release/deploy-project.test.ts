@@ -29,7 +29,7 @@ afterAll(async () => {
 async function release(
   name: string,
   services: object,
-  password = "hunter-1",
+  password: string | null = "hunter-1",
   yes = true,
 ): Promise<string> {
   vi.spyOn(process, "getuid").mockReturnValue(1000); // The image store of root is not below HOME.
@@ -37,7 +37,7 @@ async function release(
   writeFileSync(join(folder, "compose.yaml"), JSON.stringify({ name, services, volumes }));
   let text = "";
   const session = cluster.session(name, { print: (part) => void (text += part) });
-  const io = { ...session.io, env: { HOME: folder, PASSWORD: password } };
+  const io = { ...session.io, env: { HOME: folder, PASSWORD: password ?? undefined } };
   const flags = { file: [folder], yes };
   const project = await loadDeployedProject(flags, 1, io);
   const target = { session: { ...session, io }, servers: [] };
@@ -61,6 +61,20 @@ it("deploy() names only services, volumes and domains, and prints each note once
   expect(second).toContain("Note: services.web.ports");
   expect(second).not.toMatch(/hunter|services\.db/);
   expect(first + second).not.toMatch(GENERATED);
+});
+
+it.each([
+  ["whole", { environment: { KEY: "${PASSWORD}" } }],
+  ["listed", { environment: ["KEY=${PASSWORD}"] }],
+  ["part", { environment: { URL: "postgres://app:${PASSWORD}@db/app" } }],
+  ["passed", { environment: ["PASSWORD"] }],
+  ["command", { command: ["serve", "--key=${PASSWORD}"] }],
+])("deploy() lets no unset variable replace a live secret: %s", async (name, settings) => {
+  const services = { web: { image: web.image, ...settings } };
+  await release(name, services, null);
+  await release(name, services);
+  await expect(release(name, services, null)).rejects.toThrow("because variables are not set");
+  expect(await release(name, services, "")).toContain("~ web");
 });
 
 it("deploy() warns that a renamed volume is empty, but not on the way back", async () => {

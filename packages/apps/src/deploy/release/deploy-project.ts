@@ -16,6 +16,7 @@ import { listNodes } from "../images/send-images.js";
 import { checkTarget, type Target } from "../servers/open-target.js";
 import { planAcme } from "./acme-plan.js";
 import { checkEnvironment } from "./check-environment.js";
+import { checkUnsetVariables } from "./check-unset-variables.js";
 import { webhookWarnings } from "./check-webhook.js";
 import {
   loadDeployedProject,
@@ -189,6 +190,7 @@ async function draftRelease(
     session.namespace,
   );
   const objects = withInstalledHooks(described, current?.content.objects ?? []);
+  checkUnsetVariables(project.warnings, { objects, live: current?.content.objects ?? [] });
   const { pull = false } = flags;
   const before = current?.content.images ?? {};
   const isInCluster = (reference: string): Promise<boolean> =>
