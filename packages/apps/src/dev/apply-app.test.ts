@@ -19,7 +19,10 @@ it("pruneProjectObjects() deletes the project's pods, but not their metrics", as
       deleted.push([from, name]);
     },
   };
-  const session = { calls, resources: { listableResources: () => [pods, usage] } };
+  const session = {
+    calls,
+    resources: { listableResources: () => [pods, usage], byKind: () => undefined },
+  };
   await pruneProjectObjects(
     session as unknown as Parameters<typeof pruneProjectObjects>[0],
     "project",

@@ -5,13 +5,15 @@
  * also describes it.
  */
 import { createHash } from "node:crypto";
-import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import { type KubeObject, PODS, qualifiedResource, type Resource } from "@sagong/api";
 import { isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { configNames } from "@sagong/api/types";
+import { escapeLine } from "@sagong/base";
 import {
+  dataKindOf,
   discover,
   keyIn,
   type Manifest,
@@ -20,6 +22,8 @@ import {
 } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import { applyPlan, type PlanWriter } from "../project/apply-plan.js";
+import { findPlanLosses } from "../project/find-plan-losses.js";
+import { objectName } from "../project/object-kinds.js";
 import { handOverVolumes } from "../project/handover/hand-over-volumes.js";
 import { deletionOf, planProject, type PlanStep } from "../project/plan-project.js";
 import { templateOf, withTemplateAnnotations } from "../project/pod-template.js";
@@ -35,6 +39,14 @@ import {
 export const DEV_WRITER: PlanWriter = {
   fieldManager: "sagong-dev",
   replacement: { propagationPolicy: "Foreground", ms: 0 },
+  checkReplacement: async (session, step) => {
+    const losses = await findPlanLosses(session, [step], DEV_WRITER);
+    if (losses.length === 0) return;
+    const name = objectName(step.object);
+    throw new CommandError(
+      `${name} cannot be changed, and its replacement would delete data: ${losses.join("; ")}. To go ahead: sagong delete ${name} -n ${step.target?.namespace ?? session.namespace}`,
+    );
+  },
 };
 const REVISION_LENGTH = 16;
 /**
@@ -45,8 +57,6 @@ const LISTS_MAX = 2;
 
 /** Kinds that other kinds need before they can be created. */
 const FIRST = ["Namespace", "CustomResourceDefinition"];
-/** Resources whose objects hold data. These objects are never deleted. */
-const DATA = ["persistentvolumeclaims", "namespaces"];
 /**
  * Resources whose objects are derived: either users do not create them, or they copy another
  * object's labels and are deleted with that object.
@@ -127,6 +137,7 @@ async function applyStage(
     concurrency: 1,
     decide: (target, live) => planStep(session, target, live, options),
   });
+  await warnOfLosses(session, steps);
   const written = await applyPlan(session, steps.flatMap(withEndedPods), DEV_WRITER);
   const apps: App[] = [];
   for (const step of steps) {
@@ -199,7 +210,7 @@ async function planStep(
 ): Promise<AppStep> {
   const type = qualifiedResource(target.resource);
   const owner = live ? live.metadata.labels?.[OWN_LABEL] : options.project;
-  const isData = DATA.includes(type);
+  const isData = keepsData(target.resource);
   if (owner !== undefined && owner !== options.project && !isData)
     throw new CommandError(
       `${type}/${target.name} belongs to another project that runs in this cluster: stop it, or use another --data-dir`,
@@ -272,18 +283,32 @@ export async function pruneProjectObjects(
     const name = qualifiedResource(resource);
     // For example, the measured usage of a pod has the pod's labels, but cannot be deleted.
     const isDeletable = resource.verbs.includes("delete");
-    return isDeletable && !DATA.includes(name) && !DERIVED.includes(name);
+    return isDeletable && !keepsData(resource) && !DERIVED.includes(name);
   });
-  const removeRest = async (): Promise<void> => {
+  const deletions: PlanStep[] = [];
+  const findRest = async (): Promise<void> => {
     for (let resource = listed.shift(); resource; resource = listed.shift()) {
       const { items } = await calls.list(resource, { labelSelector: `${OWN_LABEL}=${project}` });
       for (const object of items) {
         const { name, namespace = "", ownerReferences = [] } = object.metadata;
         const target = { resource, name, namespace, object, source: "", place: "" };
         if (wanted.has(idOf(target)) || ownerReferences.length > 0) continue;
-        await applyPlan(session, [deletionOf(target)], DEV_WRITER);
+        deletions.push(deletionOf(target));
       }
     }
   };
-  await Promise.all(Array.from({ length: LISTS_MAX }, removeRest));
+  await Promise.all(Array.from({ length: LISTS_MAX }, findRest));
+  await warnOfLosses(session, deletions);
+  await applyPlan(session, deletions, DEV_WRITER);
+}
+
+/** Whether the objects of a resource hold data. These objects are never deleted. */
+function keepsData(resource: Resource): boolean {
+  return dataKindOf(resource) !== undefined || qualifiedResource(resource) === "namespaces";
+}
+
+/** A project's own policies and owners can delete data. */
+async function warnOfLosses(session: Session, steps: readonly PlanStep[]): Promise<void> {
+  for (const text of await findPlanLosses(session, steps, DEV_WRITER))
+    session.io.err(`Warning: ${escapeLine(text)}.\n`);
 }

@@ -16,6 +16,8 @@ export interface PlanWriter {
   readonly fieldManager: string;
   /** The deletion of a replaced object, and its timeout. 0: no timeout. */
   readonly replacement: { readonly propagationPolicy: string; readonly ms: number };
+  /** Called before a `force` step replaces its object. May reject to prevent that. */
+  readonly checkReplacement?: (session: Session, step: PlanStep) => Promise<void>;
 }
 
 /** Resolves with the written objects. `beforeStep` may throw to end the plan. */
@@ -65,8 +67,10 @@ async function applyStep(
         if (!found) return;
     });
   }
-  return writeObject(session, target, writer).catch((error: unknown) => {
+  return writeObject(session, target, writer).catch(async (error: unknown) => {
     if (action !== "force" || !isApiError(error, "Invalid")) throw error;
-    return applyStep(session, { ...step, action: "replace" }, writer);
+    const replacement = { ...step, action: "replace" } as const;
+    await writer.checkReplacement?.(session, replacement);
+    return applyStep(session, replacement, writer);
   });
 }

@@ -1,5 +1,24 @@
 import { describe, expect, it } from "vitest";
-import { isReplaceable } from "./object-kinds.js";
+import { holdsData, isReplaceable, templateClaimNames } from "./object-kinds.js";
+
+describe("holdsData()", () => {
+  it.each([
+    ["v1", "PersistentVolume", true],
+    ["snapshot.storage.k8s.io/v1", "VolumeSnapshot", true],
+    ["v1", "Service", false],
+  ])("says for %s %s: %s", (apiVersion, kind, expected) => {
+    expect(holdsData({ apiVersion, kind, metadata: {} })).toBe(expected);
+  });
+});
+
+describe("templateClaimNames()", () => {
+  it("counts from the first ordinal", () => {
+    const volumeClaimTemplates = [{ metadata: { name: "data" } }];
+    const spec = { replicas: 2, ordinals: { start: 3 }, volumeClaimTemplates };
+    const set = { metadata: { name: "db" }, spec };
+    expect(templateClaimNames(set)).toEqual(["data-db-3", "data-db-4"]);
+  });
+});
 
 describe("isReplaceable()", () => {
   it.each([

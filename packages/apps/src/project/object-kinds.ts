@@ -6,6 +6,7 @@ import type {
 } from "@sagong/api/gen/apps-v1";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import { dataKindOf, deletesClaims } from "@sagong/client/objects";
 import { templateOf } from "./pod-template.js";
 
 const WORKLOADS = [
@@ -18,7 +19,6 @@ const WORKLOADS = [
 ];
 /** Kinds that other objects need before they can be created. Projects may share them. */
 const FOUNDATIONS = ["Namespace", "CustomResourceDefinition.apiextensions.k8s.io"];
-const VOLUMES = ["PersistentVolumeClaim", "PersistentVolume"];
 /** The groups of Kubernetes' own kinds. */
 const KNOWN_KIND =
   /^\w+(?:\.\w+|\.(?:discovery|networking|node|rbac\.authorization|scheduling|storage)\.k8s\.io)?$/;
@@ -46,7 +46,8 @@ export const isFoundation = (object: KubeObject): boolean =>
 
 /** Whether data would be lost with the object. A release never deletes such an object. */
 export function holdsData(object: KubeObject): boolean {
-  return isFoundation(object) || VOLUMES.includes(groupKind(object));
+  const [kind = "", ...group] = groupKind(object).split(".");
+  return isFoundation(object) || dataKindOf({ group: group.join("."), kind }) !== undefined;
 }
 
 /**
@@ -54,8 +55,9 @@ export function holdsData(object: KubeObject): boolean {
  * anything, such as the claims of a database.
  */
 export function isReplaceable(object: KubeObject): boolean {
-  const deletesClaims = claimRetentionOf(object).whenDeleted === "Delete";
-  return KNOWN_KIND.test(groupKind(object)) && !holdsData(object) && !deletesClaims;
+  return (
+    KNOWN_KIND.test(groupKind(object)) && !holdsData(object) && !deletesClaims(object, undefined)
+  );
 }
 
 /** Empty for other kinds than StatefulSet. */
@@ -67,11 +69,11 @@ export function claimRetentionOf(
 
 /** The claims that a StatefulSet creates for its pods. */
 export function templateClaimNames(object: KubeObject): readonly string[] {
-  const { volumeClaimTemplates = [], replicas = 1 } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
+  const { volumeClaimTemplates = [], replicas = 1, ordinals } = (object as StatefulSet).spec ?? {}; // Other kinds have no templates.
   return volumeClaimTemplates.flatMap(({ metadata }) =>
     Array.from(
       { length: replicas },
-      (_unused, at) => `${metadata.name}-${object.metadata.name}-${at}`,
+      (_unused, at) => `${metadata.name}-${object.metadata.name}-${(ordinals?.start ?? 0) + at}`,
     ),
   );
 }

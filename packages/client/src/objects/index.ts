@@ -64,6 +64,15 @@ export {
 } from "./rollout-status.js";
 export { refusedRequestIndex, sendTransaction } from "./send-transaction.js";
 export { splitLines } from "./split-lines.js";
+export {
+  type DataHolder,
+  dataKindOf,
+  type DataLoss,
+  type DataWrite,
+  deletesClaims,
+  judgeDataLoss,
+} from "./judge-data-loss.js";
+export { DataLossReader } from "./data-loss-reader.js";
 export { findColleagueChanges } from "./undo/find-colleague-changes.js";
 export { planUndoSince } from "./undo/plan-undo-since.js";
 export { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./undo/rebase-on-status.js";

@@ -151,7 +151,7 @@ async function withoutGeneratedValues(resource: Resource, object: KubeObject): P
 /** Deletes an object, and with it the objects that it owns. */
 export function remove(served: Resource, key: ObjectKey): Change {
   const resource = toForkVersion(served);
-  return changeOf([{ resource: served, key }], async (fork) => {
+  return changeOf([{ resource: served, key, deletes: true }], async (fork) => {
     if (isSimulated(fork, resource, key))
       await ifFound(fork.client.delete(resource, key, { propagationPolicy: "Background" }));
     return [];
@@ -160,7 +160,7 @@ export function remove(served: Resource, key: ObjectKey): Change {
 
 /** Deletes an object, waits until it is gone, and creates it again. */
 export function recreate(resource: Resource, object: KubeObject): Change {
-  return changeOf([{ resource, key: keyOf(object), object }], async (fork) => {
+  return changeOf([{ resource, key: keyOf(object), object, deletes: true }], async (fork) => {
     await remove(resource, keyOf(object))(fork);
     await settle();
     return put(resource, object)(fork);
@@ -179,7 +179,7 @@ function isSimulated(fork: ClusterFork, resource: Resource, { name }: ObjectKey)
 
 /** Removes a node together with its pods. */
 export function removeNode(name: string): Change {
-  return changeOf([{ resource: NODES, key: { name } }], async (fork) => {
+  return changeOf([{ resource: NODES, key: { name }, deletes: true }], async (fork) => {
     const { client } = fork;
     await client.delete(NODES, { name });
     for (const pod of fork.pods.list()) {

@@ -23,11 +23,13 @@ import { type Answer, nameOf } from "../why/answer.js";
 import { mergeSimilarAnswers } from "../why/similar-answers.js";
 import { ClusterFork } from "./cluster-fork.js";
 import { type ClusterCopy, copiedPods } from "./copy-cluster.js";
+import { explainDeletedData, readDataState } from "./deleted-data.js";
 import { FailingContainers } from "./failing-containers.js";
 import { ForkExplainer } from "./fork-explainer.js";
 import { explainLostData } from "./lost-data.js";
 import { changesRights, explainLostRights, readRights } from "./lost-rights.js";
 import { type NarrowCopy, narrowCopy } from "./narrow-copy.js";
+import { newRefusals, tryNextPods } from "./next-pods.js";
 import { type NodeOutcome, nodeOutcomes } from "./outcome/node-outcome.js";
 import { PodChanges } from "./outcome/pod-changes.js";
 import { podInfosOf } from "./outcome/pod-infos.js";
@@ -82,10 +84,13 @@ export interface ChangeTarget {
   readonly key: ObjectKey;
   /** The new object, if the change writes all of it. */
   readonly object?: KubeObject;
+  /** Whether the change deletes the present object. */
+  readonly deletes?: boolean;
 }
 
 /** A fork, with the knowledge about its original that decides which pods start. */
 interface Simulation {
+  readonly whole: ClusterCopy;
   readonly copy: NarrowCopy;
   readonly fixedPods: readonly PodInfo[];
   readonly admission: ServerAdmission;
@@ -98,14 +103,15 @@ interface Simulation {
 
 export async function predictChange(whole: ClusterCopy, change: Change): Promise<Outcome> {
   const copy = await narrowCopy(whole, change.targets);
-  const { outcome, preemptor } = await simulate(copy, change);
+  const { outcome, preemptor } = await simulate(whole, copy, change);
   if (preemptor === -Infinity) return outcome;
   // Pods that were set aside cannot be preempted, so a second run includes all possible victims.
   const victims = copiedPods(copy.aside)
     .filter(({ spec }) => (spec?.priority ?? 0) < preemptor)
     .map((pod) => ({ resource: PODS, key: keyOf(pod) }));
   if (victims.length === 0) return outcome;
-  return (await simulate(await narrowCopy(whole, [...change.targets, ...victims]), change)).outcome;
+  const wider = await narrowCopy(whole, [...change.targets, ...victims]);
+  return (await simulate(whole, wider, change)).outcome;
 }
 
 /** Whether all pods of every changed workload are ready in the end, and there are no obstacles. */
@@ -119,6 +125,7 @@ export function isComplete({ blocked, waiting, workloads, isAtRest }: Outcome): 
 
 /** `preemptor`: the highest priority of a pod that has preempted others. */
 async function simulate(
+  whole: ClusterCopy,
   copy: NarrowCopy,
   change: Change,
 ): Promise<{ readonly outcome: Outcome; readonly preemptor: number }> {
@@ -154,7 +161,7 @@ async function simulate(
     }
     for (const template of failingTemplates(others)) failing.add(template);
     await fork.runUntilStable();
-    const simulation = { copy, fixedPods, admission, fork, explainer, failures, failing };
+    const simulation = { whole, copy, fixedPods, admission, fork, explainer, failures, failing };
     const outcome = await applyAndCompare(simulation, change);
     return { outcome, preemptor };
   } finally {
@@ -166,6 +173,7 @@ async function applyAndCompare(simulation: Simulation, change: Change): Promise<
   const { copy, admission, fork, explainer } = simulation;
   const { targets } = change;
   const rights = changesRights(targets) && (await readRights(fork.client));
+  const refused = await tryNextPods(simulation, targets);
   const before = await readState(simulation);
   const log = new PodChanges(fork.pods.list());
   fork.pods.onChange(log.add);
@@ -179,6 +187,9 @@ async function applyAndCompare(simulation: Simulation, change: Change): Promise<
   const { known, others } = await explainUnreadyPods(simulation, log);
   const { breaks, repairs } = compareProblems(before.answers, after.answers);
   const wasStrict = new Set(before.strictBudgets.map(({ metadata }) => metadata.uid));
+  const data = { before: before.data, after: after.data };
+  const losses = await explainDeletedData(simulation.whole, targets, data);
+  const refusals = { before: refused, after: await tryNextPods(simulation, targets) };
   return {
     blocked,
     workloads,
@@ -192,7 +203,9 @@ async function applyAndCompare(simulation: Simulation, change: Change): Promise<
       after.strictBudgets.filter(({ metadata }) => !wasStrict.has(metadata.uid)),
     ),
     breaks: [
+      ...losses,
       ...breaks.map((one) => withKnownCauses(one, known)),
+      ...newRefusals(refusals, breaks),
       ...(rights ? await explainLostRights(copy, fork.client, rights) : []),
       ...(await explainLostData(copy, targets, fork.unpredicted)),
     ],
@@ -217,6 +230,7 @@ async function readState({ copy, fork: { client }, explainer }: Simulation) {
     ({ resource }) => !copy.unseen.includes(resource),
   );
   return {
+    data: await readDataState(client),
     workloads: await workloadsOf(client),
     nodes: (await client.list(NODES)).items,
     strictBudgets: (await client.list(POD_DISRUPTION_BUDGETS)).items.filter(allowsNoDisruption),

@@ -6,7 +6,14 @@
  * SA2 The server does not know the change. If that could alter its answer, the fork's own admission
  *     decides, and the webhooks that select the pod are named as unknown.
  */
-import { ApiError, isApiError, type KubeObject, NAMESPACES, PODS } from "@sagong/api";
+import {
+  ApiError,
+  isApiError,
+  type KubeObject,
+  NAMESPACES,
+  PODS,
+  type Resource,
+} from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
@@ -37,6 +44,8 @@ export class ServerAdmission extends AdmissionChain {
   readonly #waiting = new Map<Pod, (result: DryRun) => void>();
   #targets: readonly ChangeTarget[] = [];
   #isClosed = false;
+  #isTrying = false;
+  readonly #trials = new Map<string, DryRun>();
 
   constructor(copy: ClusterCopy) {
     super([]);
@@ -57,6 +66,33 @@ export class ServerAdmission extends AdmissionChain {
     return this.#waiting.delete(pod);
   }
 
+  /** Whether `targets` may alter the admission of this pod. Default: of any pod. */
+  altersRules(targets: readonly ChangeTarget[], pod?: Pod): boolean {
+    return this.#changedKindsFor(pod, targets).some(
+      (kind) => MUTATING.test(kind) || kind.toLowerCase() in REFUSALS_BY_KIND,
+    );
+  }
+
+  /**
+   * Lets the fork's own admission decide about a pod, as the server's webhooks would shape it. Call
+   * it only while the fork is stable.
+   */
+  async tryPod(pod: Pod, create: (pod: Pod) => Promise<unknown>): Promise<void> {
+    const key = writeJson(pod);
+    if (!this.#trials.has(key) && this.#trials.size < MAX_DRY_RUNS && this.#mayMutate())
+      this.#trials.set(key, await this.#copy.dryRun?.(pod));
+    const result = this.#trials.get(key);
+    const isStale = this.#changedKindsFor(pod).some((one) => MUTATING.test(one));
+    const { metadata, spec } = !result || isApiError(result) || isStale ? pod : result;
+    const { labels, annotations } = metadata;
+    this.#isTrying = true;
+    try {
+      await create({ metadata: { ...pod.metadata, labels, annotations }, spec });
+    } finally {
+      this.#isTrying = false;
+    }
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const resolve of this.#waiting.values()) resolve(undefined);
@@ -73,7 +109,7 @@ export class ServerAdmission extends AdmissionChain {
   override async admit(request: AdmissionRequest, reader: AdmissionReader): Promise<KubeObject> {
     const own = await this.#own.admit(request, reader);
     const { operation, kind, sent, object } = request;
-    if (operation !== "create" || sent || !isSameResource(kind, PODS)) return own;
+    if (operation !== "create" || sent || !isSameResource(kind, PODS) || this.#isTrying) return own;
     // The pod of a manifest has had its dry run already, and has a UID if it passed.
     const written = this.#findWritten(object);
     if (written?.metadata.uid) return own;
@@ -106,6 +142,13 @@ export class ServerAdmission extends AdmissionChain {
     )?.object;
   }
 
+  #mayMutate(): boolean {
+    const isUsed = (one: Resource): boolean =>
+      one.kind.startsWith("Mutating") && copiedItems(this.#copy, one).length > 0;
+    const isOmitted = Boolean(this.#copy.omitted?.length);
+    return WEBHOOK_CONFIGURATIONS.some(isUsed) || isOmitted || this.#hasUnseenChecks();
+  }
+
   #hasUnseenChecks(): boolean {
     return this.#copy.unseen.some((one) => /^(?:mutating|validating)/.test(one));
   }
@@ -129,15 +172,15 @@ export class ServerAdmission extends AdmissionChain {
   }
 
   /** The changed kinds that concern a pod. A change of a policy's parameters changes the policy. */
-  #changedKindsFor({ metadata }: Pod): readonly string[] {
-    return this.#targets.flatMap(({ resource: { kind }, key }) => {
+  #changedKindsFor(pod: Pod | undefined, targets = this.#targets): readonly string[] {
+    return targets.flatMap(({ resource: { kind }, key }) => {
       const policies = POLICIES.filter((one) =>
         copiedItems(this.#copy, one).some(
           ({ spec }: ValidatingAdmissionPolicy) => spec?.paramKind?.kind === kind,
         ),
       );
       const namespace = kind === NAMESPACES.kind ? key.name : key.namespace;
-      const isNear = namespace === undefined || namespace === metadata.namespace;
+      const isNear = !pod || namespace === undefined || namespace === pod.metadata.namespace;
       return [...policies.map((one) => one.kind), ...(isNear ? [kind] : [])];
     });
   }

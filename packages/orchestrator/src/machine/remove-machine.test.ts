@@ -1,4 +1,5 @@
-import { NODES, PERSISTENT_VOLUMES } from "@sagong/api";
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from "@sagong/api";
+import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { NodeSelectorTerm } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
@@ -28,6 +29,26 @@ it("removeMachine() needs no yes for a machine without volumes", async () => {
   const { client, remove } = await openCluster(BY_NAME);
   await remove("a", false);
   expect((await client.list(NODES)).items).toMatchObject([{ metadata: { name: "b" } }]);
+});
+
+it("removeMachine() names backups and the claims of the machine's pods", async () => {
+  const { client, said, remove } = await openCluster(BY_NAME);
+  const annotations = { [BACKUP_FOLDERS]: "/backups" };
+  await client.patch(NODES, { name: "a" }, { metadata: { annotations } }, { type: "merge" });
+  const { metadata } = await client.create(PODS, {
+    metadata: { namespace: "default", name: "web" },
+    spec: { nodeName: "a", containers: [{ name: "main", image: "none" }] },
+  });
+  const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "web", uid: metadata.uid }];
+  await client.create(PERSISTENT_VOLUME_CLAIMS, {
+    metadata: { namespace: "default", name: "web-work", ownerReferences },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  });
+  await remove("a", false);
+  expect(said.slice(0, 2)).toEqual([
+    "The claim default/web-work is deleted with its owner pod/web.",
+    expect.stringContaining("backups in /backups stay on a"),
+  ]);
 });
 
 async function openCluster(term: NodeSelectorTerm) {

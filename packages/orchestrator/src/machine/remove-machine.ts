@@ -22,7 +22,11 @@ import {
   waitUntil,
 } from "./control-plane-admin.js";
 import { drainNode } from "./drain-node.js";
-import { describeStrandedClaims, describeVolumesAtRisk } from "./left-claims.js";
+import {
+  describeOtherLosses,
+  describeStrandedClaims,
+  describeVolumesAtRisk,
+} from "./left-claims.js";
 import {
   certificatesOf,
   readMachineAnnotation,
@@ -63,6 +67,7 @@ export async function removeMachine(
     throw new ClusterError(`There is no machine ${name}: expected one of ${names}`);
   }
   if (member) await checkMajority(member, members, { ...operator, ...dependencies });
+  for (const sentence of await describeOtherLosses(name, client)) say(sentence);
   const warning = await describeVolumesAtRisk(name, client);
   if (warning !== undefined) {
     say(warning);

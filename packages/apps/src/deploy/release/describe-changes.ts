@@ -4,8 +4,8 @@ import { writeJson } from "@sagong/api/codec";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import { formatCount } from "@sagong/base";
+import { deletesClaims } from "@sagong/client/objects";
 import {
-  claimRetentionOf,
   groupKind,
   holdsData,
   imageNames,
@@ -143,8 +143,7 @@ function volumeChanges(before: ReleaseContent, after: ReleaseContent): readonly 
   const deleted = new Set(
     before.objects.flatMap((object) => {
       const next = after.objects.find((one) => objectId(one) === objectId(object));
-      const rule = next ? claimRetentionOf(next).whenScaled : claimRetentionOf(object).whenDeleted;
-      return rule === "Delete" ? templateClaimNames(object) : [];
+      return deletesClaims(object, next) ? templateClaimNames(object) : [];
     }),
   );
   return [

@@ -2,8 +2,10 @@
 import { INGRESSES, isApiError, type KubeObject, NODES } from "@sagong/api";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { Session } from "@sagong/client/session";
-import { isMigration, objectName } from "../../project/object-kinds.js";
-import { needsWrite } from "../../project/plan-project.js";
+import { findPlanLosses } from "../../project/find-plan-losses.js";
+import { holdsData, isMigration, objectId, objectName } from "../../project/object-kinds.js";
+import { needsWrite, type PlanStep } from "../../project/plan-project.js";
+import { RELEASE_WRITER } from "./cluster-objects.js";
 import { groupByService } from "./compose-changes.js";
 import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
 import { findLeftovers } from "./find-leftovers.js";
@@ -69,7 +71,12 @@ export async function planRelease(
       return { kind: "nothing", heading, changes, notes };
     }
     const heading = `Repair of release ${current.number} ${place}:`;
-    return { kind: "repair", heading, changes: repairs, notes };
+    const losses = await checkData(
+      session,
+      planned,
+      unneeded.map(({ object }) => object),
+    );
+    return { kind: "repair", heading, changes: repairs, notes: [...notes, ...losses] };
   }
   compressContent(release.content);
   const mode = modeOf(release, releases);
@@ -99,10 +106,25 @@ export async function planRelease(
       ...notes,
       ...changeWarnings(before, after),
       ...emptyVolumeWarnings(before, planned),
+      ...(await checkData(session, planned, before)),
       ...(await checkRoutes(session, after)),
       ...(await checkBackupFolders(session, before, after)),
     ],
   };
+}
+
+/** The objects of `old` that the plan lacks are deleted. */
+async function checkData(
+  session: Session,
+  planned: readonly PlannedObject[],
+  old: readonly KubeObject[],
+): Promise<readonly string[]> {
+  const ids = new Set(planned.map(({ object }) => objectId(object)));
+  const deletions = old
+    .filter((object) => !ids.has(objectId(object)) && !holdsData(object))
+    .map((object): PlanStep => ({ action: "delete", object }));
+  const losses = await findPlanLosses(session, [...planned, ...deletions], RELEASE_WRITER);
+  return losses.map((text) => `Warning: ${text}.`);
 }
 
 async function checkBackupFolders(

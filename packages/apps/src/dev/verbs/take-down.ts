@@ -1,6 +1,7 @@
 /** Stops an app, and removes its containers and volumes. */
-import { ifFound, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
+import { ifFound } from "@sagong/api";
 import { anySignal } from "@sagong/base";
+import { dataKindOf } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import type { CommandContext } from "@sagong/orchestrator/parts";
@@ -50,7 +51,7 @@ export async function down(
       await progress.step(`Stopping ${name}`, () =>
         removeApp({ ...session, signal }, place, { waits: true }),
       );
-      if (volumes) await removeClaims(session, label);
+      if (volumes) await removeData(session, label);
     });
     await removeAnonymousVolumes(place, context);
     if (volumes) await removeVolumes(choice, namespace, context);
@@ -59,10 +60,9 @@ export async function down(
   }
 }
 
-async function removeClaims({ calls }: Session, label: string): Promise<void> {
-  const { items } = await calls.list(PERSISTENT_VOLUME_CLAIMS, {
-    labelSelector: `${OWN_LABEL}=${label}`,
-  });
-  for (const { metadata } of items)
-    await ifFound(calls.delete(PERSISTENT_VOLUME_CLAIMS, metadata, {}));
+async function removeData({ calls, resources }: Session, label: string): Promise<void> {
+  for (const resource of resources.listableResources().filter(dataKindOf)) {
+    const { items } = await calls.list(resource, { labelSelector: `${OWN_LABEL}=${label}` });
+    for (const { metadata } of items) await ifFound(calls.delete(resource, metadata, {}));
+  }
 }

@@ -12,7 +12,7 @@ import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { lastApplied } from "@sagong/client/objects";
+import { deletesClaims, lastApplied } from "@sagong/client/objects";
 import { claimRetentionOf, isWorkload, objectId, podTemplateOf } from "../object-kinds.js";
 import type { PlanStep } from "../plan-project.js";
 import { ONE_OFF_LABEL } from "../project-apps.js";
@@ -121,8 +121,8 @@ function planStop(
   if (awaitsRuns && isRun(workload))
     return workload.kind === "CronJob" ? changeSpec(workload, { suspend: true }) : undefined;
   if (!SCALABLE.includes(workload.kind ?? "")) return { action: "delete", object: workload };
+  if (!deletesClaims(workload, workload)) return changeSpec(workload, { replicas: 0 });
   const policy = claimRetentionOf(workload);
-  if (policy.whenScaled !== "Delete") return changeSpec(workload, { replicas: 0 });
   const persistentVolumeClaimRetentionPolicy = { ...policy, whenScaled: "Retain" };
   return changeSpec(workload, { replicas: 0, persistentVolumeClaimRetentionPolicy });
 }

@@ -13,6 +13,9 @@ const EXIT_BREAKS = 4;
  */
 export function checkOutcome(outcome: Outcome, { isStrict }: { readonly isStrict: boolean }): void {
   if (!isComplete(outcome)) throw new ExitCodeError(EXIT_INCOMPLETE, "");
-  if (isStrict && outcome.breaks.some(({ isGuess }) => !isGuess))
+  if (
+    isStrict &&
+    outcome.breaks.some(({ isGuess, isLoss, isIntended }) => !isGuess && !(isLoss && isIntended))
+  )
     throw new ExitCodeError(EXIT_BREAKS, "");
 }

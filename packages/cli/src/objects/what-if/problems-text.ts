@@ -11,7 +11,11 @@ const MAX_SHOWN = 20;
 export function problemsText(outcome: Outcome, style: Style): string {
   const { blocked, waiting, budgets, breaks, repairs } = outcome;
   const told = new Set([...blocked, ...waiting, ...budgets].flatMap(namesOf));
-  const news = breaks.filter(({ about }) => !told.has(about));
+  // No limit applies to this list.
+  const lost = breaks
+    .filter(({ isLoss }) => isLoss)
+    .map((answer) => explanationText(withNamespace(answer), { nodes: false }));
+  const news = breaks.filter(({ about, isLoss }) => !isLoss && !told.has(about));
   const broken = news.slice(0, MAX_SHOWN).map((answer) => {
     const shown = withoutCauses(answer, told);
     // An ingress would otherwise repeat the answer about its service.
@@ -23,6 +27,7 @@ export function problemsText(outcome: Outcome, style: Style): string {
     return `${escapeLine(`${about}, which now ${text}`)}\n`;
   });
   return [
+    listText(style.bad("Would lose:"), lost, lost.length),
     listText(style.bad("Would break:"), broken, news.length),
     listText(style.good("Would repair:"), repaired, repairs.length),
   ].join("");

@@ -1,114 +1,77 @@
-/** Finds the data that a step of an undo could destroy. The history cannot bring such data back. */
-import {
-  isApiError,
-  isReplacingDefinition,
-  type KubeObject,
-  PERSISTENT_VOLUME_CLAIMS,
-  qualifiedResource,
-} from "@sagong/api";
-import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+/**
+ * Says which data a step of an undo could destroy. The history cannot bring such data back.
+ * `judgeDataLoss` decides what goes. A step is also unsafe if it permits a later loss.
+ */
+import { isReplacingDefinition, keyOf, qualifiedResource } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import { DataLossReader } from "../data-loss-reader.js";
+import { dataKindOf, deletesClaims } from "../judge-data-loss.js";
 import type { ObjectSession } from "../object-session.js";
-import { CurrentObjects } from "./current-objects.js";
 import type { UndoStep } from "./undo-since-types.js";
 
 const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
-const LOST_WITH: Readonly<Record<string, string>> = {
-  [DEFINITIONS]: "all objects of this kind",
-  persistentvolumes: "the data of this volume",
-  "volumesnapshotcontents.snapshot.storage.k8s.io": "the data of this snapshot",
-  "volumesnapshots.snapshot.storage.k8s.io": "the data of this snapshot",
-};
+const REMOVED_REPLICAS = "the data of the replicas that are removed";
 
 /** Fields that decide whether a controller deletes storage. */
 const POLICY_FIELD =
   /^spec\.(?:persistentVolumeReclaimPolicy|deletionPolicy|persistentVolumeClaimRetentionPolicy\.\w+)$/;
-/** Longest chain of owners that is followed. Owners can form a ring. */
-const MAX_OWNERS = 5;
 
 export class DataLossFinder {
-  readonly #session: ObjectSession;
-  readonly #present: CurrentObjects;
-  readonly #claims = new Map<string | undefined, Promise<readonly Claim[] | undefined>>();
+  readonly #reader: DataLossReader;
 
   constructor(session: ObjectSession) {
-    this.#session = session;
-    this.#present = new CurrentObjects(session);
+    this.#reader = new DataLossReader(session);
   }
 
   /** A phrase for what would be lost. Undefined if the step is safe. */
   async find(step: UndoStep): Promise<string | undefined> {
-    const { action, resource, object } = step;
-    if (action !== "delete") return action === "revert" ? lossByRevert(step) : undefined;
+    const { action, resource, object, changes } = step;
+    if (action === "create") return undefined;
     const type = qualifiedResource(resource);
-    if (type === "persistentvolumeclaims") return `the data of ${claimText(object)}`;
-    if (type === DEFINITIONS && isReplacingDefinition(object.metadata.name)) return undefined;
-    const known = LOST_WITH[type];
-    if (known !== undefined) return known;
-    const { name, namespace, uid = "" } = object.metadata;
-    const claims = await this.#claimsIn(type === "namespaces" ? name : namespace);
-    if (type === "namespaces") {
-      const data = claims?.length ? `, with the data of ${claimsText(claims)}` : "";
-      return `everything in this namespace${data}`;
+    if (action === "revert") {
+      if (changes.some(({ field, after }) => POLICY_FIELD.test(field) && after === "Delete"))
+        return "data that the present policy retains";
+      if (type !== "statefulsets.apps") return undefined;
+      const lost = await this.#judge(step);
+      const mayLose = lost ? lost.length > 0 : mayRemoveClaims(step);
+      return mayLose ? REMOVED_REPLICAS : undefined;
     }
-    if (!claims) return "the data of any claim that it owns (you may not list the claims)";
-    const owned = claims.filter(({ owners }) => owners.includes(uid));
-    return owned.length > 0 ? `the data of ${claimsText(owned)}, which it owns` : undefined;
+    const kind = dataKindOf(resource);
+    if (kind) return `the data of ${kind === "claim" ? holderText(object) : `this ${kind}`}`;
+    if (type === DEFINITIONS)
+      return isReplacingDefinition(object.metadata.name) ? undefined : "all objects of this kind";
+    const lost = await this.#judge(step);
+    const data = lost?.length ? `the data of ${lost.join(", ")}` : undefined;
+    if (type === "namespaces") return `everything in this namespace${data ? `, with ${data}` : ""}`;
+    if (!lost) return "the data of any claim that it owns (you may not list the claims)";
+    return data && `${data}, which it owns`;
   }
 
-  #claimsIn(namespace: string | undefined): Promise<readonly Claim[] | undefined> {
-    const claims = this.#claims.get(namespace) ?? this.#readClaims(namespace);
-    this.#claims.set(namespace, claims);
-    return claims;
-  }
-
-  /** Undefined if the user may not read the claims or their owners. */
-  async #readClaims(namespace: string | undefined): Promise<readonly Claim[] | undefined> {
-    try {
-      const { items } = await this.#session.calls.list(PERSISTENT_VOLUME_CLAIMS, { namespace });
-      const claims: Claim[] = [];
-      for (const object of items) claims.push({ object, owners: await this.#ownersOf(object) });
-      return claims;
-    } catch (error) {
-      if (isApiError(error, "Forbidden")) return undefined;
-      throw error;
-    }
-  }
-
-  async #ownersOf({ metadata }: KubeObject, depth = 1): Promise<readonly string[]> {
-    const uids: string[] = [];
-    for (const owner of metadata.ownerReferences ?? []) {
-      const key = { namespace: metadata.namespace, name: owner.name };
-      const found = depth < MAX_OWNERS ? await this.#present.byKind(owner, key) : undefined;
-      uids.push(owner.uid, ...(found ? await this.#ownersOf(found, depth + 1) : []));
-    }
-    return uids;
+  /** Names what goes with the step. Undefined if the user may not read the claims or their owners. */
+  async #judge({ action, resource, object }: UndoStep): Promise<readonly string[] | undefined> {
+    const after = action === "delete" ? undefined : object;
+    const losses = await this.#reader.find([{ resource, key: keyOf(object), after }], {
+      isPartial: true,
+    });
+    // A claim or snapshot stands for the storage that goes with it.
+    return losses
+      ?.filter(({ object: { metadata } }) => metadata.namespace ?? metadata.ownerReferences?.length)
+      .filter(({ isStranded }) => !isStranded)
+      .map((one) => holderText(one.object, dataKindOf(one.resource)));
   }
 }
 
-interface Claim {
-  readonly object: KubeObject;
-  /** UIDs of its owners, and of their owners. */
-  readonly owners: readonly string[];
-}
-
-function lossByRevert({ resource, object, changes }: UndoStep): string | undefined {
-  if (changes.some(({ field, after }) => POLICY_FIELD.test(field) && after === "Delete"))
-    return "data that the present policy retains";
-  if (qualifiedResource(resource) !== "statefulsets.apps") return undefined;
-  const { spec }: StatefulSet = object; // The resource determines the type.
-  const shrinks = changes.some(
-    ({ field, before, after }) => field === "spec.replicas" && Number(after) < Number(before),
+/** For a user who may not list the claims. */
+function mayRemoveClaims({ object, changes }: UndoStep): boolean {
+  const movesReplicas = changes.some(
+    ({ field, before, after }) =>
+      field.startsWith("spec.ordinals") ||
+      (field === "spec.replicas" && Number(after) < Number(before)),
   );
-  const deletesClaims = spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
-  return shrinks && deletesClaims ? "the data of the replicas that are removed" : undefined;
+  return movesReplicas && deletesClaims(object, object);
 }
 
-function claimsText(claims: readonly Claim[]): string {
-  return claims.map(({ object }) => claimText(object)).join(", ");
-}
-
-function claimText({ metadata, spec }: PersistentVolumeClaim): string {
+function holderText({ metadata, spec }: PersistentVolumeClaim, kind = "claim"): string {
   const size = spec?.resources?.requests?.["storage"];
-  return `the claim ${metadata.name}${size === undefined ? "" : ` (${size})`}`;
+  return `the ${kind} ${metadata.name}${size === undefined ? "" : ` (${size})`}`;
 }

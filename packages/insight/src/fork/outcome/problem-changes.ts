@@ -1,12 +1,20 @@
 /** Compares the answers of `why` before and after a change. Pure. */
 import type { Answer } from "../../why/answer.js";
 
+export interface Break extends Answer {
+  /**
+   * Whether this claim, volume or snapshot goes with the change, or the backups of this node. Such
+   * breaks come first. An ephemeral volume also has `isIntended`.
+   */
+  readonly isLoss?: boolean;
+}
+
 export interface ProblemChanges {
   /**
    * Problems that the change would newly cause: of objects that work now or are new, and of broken
    * objects if another field is then at fault. With `isGuess`, it depends on a new program.
    */
-  readonly breaks: readonly Answer[];
+  readonly breaks: readonly Break[];
   /** Problems that the change would end, as they are explained today. */
   readonly repairs: readonly Answer[];
 }

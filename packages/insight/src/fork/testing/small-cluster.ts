@@ -58,6 +58,11 @@ export async function clusterWith(
   const wallMs = Date.UTC(2026, 0, 1);
   const fork = await ClusterFork.open({ objects: empty, wallMs, canStart: async () => true });
   for (const [resource, object] of objects) await put(resource, object)(fork);
+  return closeAndCopy(fork);
+}
+
+/** Waits until the fork is stable. */
+export async function closeAndCopy(fork: ClusterFork): Promise<ClusterCopy> {
   await fork.runUntilStable();
   const copied = await Promise.all(
     (await fork.client.resources()).map(async (resource) => ({
