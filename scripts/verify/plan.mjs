@@ -7,14 +7,16 @@ import { join } from "node:path";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 import { checkChanges } from "./plan/check-changes.mjs";
+import { isAboutNextPod } from "./plan/compare.mjs";
 import { lifeOfShop } from "./plan/generate-changes.mjs";
 
 const HELP = `npm run verify -- plan [flags] [-- flags of sagong start]
 
   Generates changes of a small shop. Predicts each with sagong plan or what-if, applies it to a
   real cluster of three nodes, and compares: refusals, the pods of each workload, their nodes where
-  the rules leave no choice, waiting pods and their reasons, completion, and what breaks or is
-  repaired. Needs Linux, perl and kubectl.
+  the rules leave no choice, waiting pods and their reasons, completion, deleted claims and volumes,
+  the next pod of each deployment, and what breaks or is repaired.
+  Needs Linux, perl and kubectl.
 
   --changes N      number of changes (default 300)
   --seed N         seed of the first cluster (default: random)
@@ -162,6 +164,12 @@ function report() {
       `${count(({ prediction }) => prediction.outcome.breaks.length)} break and`,
       `${count(({ prediction }) => prediction.outcome.repairs.length)} repair something.`,
     ].join(" "),
+  );
+  const breaks = results.flatMap(({ prediction }) => prediction.outcome.breaks);
+  const lost = (/** @type {string} */ kind) =>
+    breaks.filter(({ isLoss, about }) => isLoss && about.startsWith(`${kind}/`)).length;
+  console.log(
+    `Named as deleted: ${lost("persistentvolumeclaim")} claims and ${lost("persistentvolume")} volumes, by ${count(({ prediction }) => prediction.outcome.breaks.some(({ isLoss }) => isLoss))} changes. Refused next pods: ${breaks.filter(isAboutNextPod).length}`,
   );
   console.log(`Changes with differences: ${count(({ differences }) => differences.length)}`);
 }

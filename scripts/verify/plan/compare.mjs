@@ -1,6 +1,11 @@
 // @ts-check
 /** Compares the output of `plan` or `what-if` with what really happened. Pure. */
-import { hasRefusedPods, observeWaiting, observeWorkloads } from "./observe.mjs";
+import {
+  hasRefusedPods,
+  observeDeletedData,
+  observeWaiting,
+  observeWorkloads,
+} from "./observe.mjs";
 
 /**
  * @typedef {import("../../../packages/insight/dist/fork/index.js").Outcome & { isComplete: boolean }} Outcome
@@ -8,7 +13,8 @@ import { hasRefusedPods, observeWaiting, observeWorkloads } from "./observe.mjs"
  * @typedef {{ code: number, outcome: Outcome }} Prediction
  * @typedef {import("./observe.mjs").Snapshot} Snapshot
  * @typedef {import("./read-holdings.mjs").Holdings} Holdings
- * @typedef {{ namespace: string, answers: readonly Answer[], holdings: Holdings, variables: Holdings }} Health
+ * @typedef {{ namespace: string, answers: readonly Answer[], holdings: Holdings, variables: Holdings,
+ *   refusals: Map<string, { generation: number, message: string }> }} Health
  * @typedef {object} Applied
  * @property {boolean} isRefused Whether the server refused an object.
  * @property {number} unevicted Pods that a budget kept on the drained node.
@@ -51,6 +57,17 @@ export function comparePods({ code, outcome }, { before, after, applied }) {
     ...differ("refusal by kubectl", blocked(/without --force/) > 0, applied.needsForce),
     ...differ("completion", code !== 1 && outcome.isComplete, isComplete),
     ...differ("exit code 0 or 4", code === 0 || code === 4, isComplete),
+    ...differ(
+      "deleted data",
+      outcome.breaks
+        .filter(({ isLoss }) => isLoss)
+        .map(nameOf)
+        .toSorted(),
+      observeDeletedData(before, after).filter(
+        (name) =>
+          !(name.startsWith("persistentvolume/") && outcome.unseen.includes("persistentvolumes")),
+      ),
+    ),
     ...compareWorkloads(outcome, workloads),
     ...compareWaiting(outcome, waiting),
   ];
@@ -82,12 +99,14 @@ export function compareProblems({ outcome }, { before, after }) {
   );
   const repairs = old.filter((one) => !same(now, one));
   const losers = findLosers(before.holdings, after.holdings);
+  const visible = outcome.breaks.filter((one) => !one.isLoss && !isAboutNextPod(one));
   const differences = [
     ...differ(
       "breaks",
-      outcome.breaks.map(nameOf).toSorted(),
+      visible.map(nameOf).toSorted(),
       [...breaks.map(nameOf), ...losers].toSorted(),
     ),
+    ...compareNextPods(outcome, before.refusals, after.refusals),
     ...differ("repairs", outcome.repairs.map(nameOf).toSorted(), repairs.map(nameOf).toSorted()),
   ];
   const line = (/** @type {string} */ when) => (/** @type {Answer} */ one) =>
@@ -98,6 +117,33 @@ export function compareProblems({ outcome }, { before, after }) {
     ...now.map(line("after")),
   ];
   return differences.map((text) => `${text}${details.join("")}`);
+}
+
+/**
+ * A plan calls no webhook that it changes, and a full quota still admits a pod that replaces another.
+ * @param {Outcome} outcome @param {Health["refusals"]} before @param {Health["refusals"]} after
+ */
+function compareNextPods({ breaks, blocked, waiting }, before, after) {
+  const told = new Set([...breaks, ...blocked, ...waiting].map(nameOf));
+  const missed = [...after].filter(([name, { generation, message }]) => {
+    const old = before.get(name);
+    const isNew = old?.generation === generation && old.message === "" && message !== "";
+    return isNew && !told.has(name) && !/webhook|exceeded quota/.test(message);
+  });
+  const invented = breaks.filter(
+    (one) => isAboutNextPod(one) && after.get(nameOf(one))?.message === "",
+  );
+  return [
+    ...missed.map(
+      ([name, { message }]) => `next pod of ${name}: predicted no refusal, real ${message}`,
+    ),
+    ...invented.map((one) => `next pod of ${nameOf(one)}: predicted a refusal, real none`),
+  ];
+}
+
+/** @param {Answer} answer */
+export function isAboutNextPod({ text }) {
+  return text.startsWith("could not create its next pod");
 }
 
 /** @param {Holdings} before @param {Holdings} after */

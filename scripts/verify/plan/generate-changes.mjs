@@ -6,6 +6,7 @@
  * The outcome of a change must not depend on a race. Workloads that compete for nodes therefore
  * replace their pods all at once, only one workload lives under the quota, and node-1 stays open.
  */
+import { DataEdits } from "./data-edits.mjs";
 import * as make from "./manifests.mjs";
 import { HOSTNAME, manifest, workload, ZONE } from "./manifests.mjs";
 import * as rule from "./rule-manifests.mjs";
@@ -32,7 +33,7 @@ const ONLY_IN_SAGONG = ["wait for a job", "import a Compose project"];
 /** Edits whose outcome depends on nodes, volumes or the ingress controller, which a user cannot read. */
 const UNKNOWN_TO_USERS =
   /request|large pods|preempt|apart|pin pods|use a claim|daemon set|node|network policy/;
-const KINDS_OF_ADMINISTRATORS = /Role|Quota|LimitRange|Widget/;
+const KINDS_OF_ADMINISTRATORS = /Namespace|Role|Quota|LimitRange|Widget/;
 
 /**
  * Yields the changes of one shop.
@@ -57,6 +58,7 @@ class Shop {
   #random;
   #setting;
   #counter = 1;
+  #data;
   /** More than half of a node, so that each node has room for one such pod. */
   #big;
   /** Objects that exist and may be deleted, as `type/name`. */
@@ -69,6 +71,11 @@ class Shop {
     this.namespace = `shop-${name}`;
     this.team = `team-${name}`;
     this.#big = setting.hasUser ? "5m" : `${Math.round(setting.milliCpu * 0.6)}m`;
+    this.#data = new DataEdits({
+      namespace: this.namespace,
+      pick: (choices) => this.#pick(choices),
+      set: (app, fields) => this.#set(app, fields),
+    });
   }
 
   /** @returns {readonly Manifest[]} */
@@ -78,7 +85,9 @@ class Shop {
       ...NODE_NAMES.map((name) => nodeManifest(name, [])),
       ...[namespace, team].map((name) => manifest("v1 Namespace", name)),
       manifest("scheduling.k8s.io/v1 PriorityClass", "urgent", { value: 1000 }),
-      ...this.#ruleEdits().flatMap(([, edit]) => edit().apply),
+      ...this.#ruleEdits()
+        .filter(([title]) => !title.includes("Security"))
+        .flatMap(([, edit]) => edit().apply),
       manifest("v1 ServiceAccount", `${namespace}/reader`),
       this.#set("reader", { pod: { serviceAccountName: "reader" } }),
       rule.definition(namespace, rule.FIELDS),
@@ -97,6 +106,7 @@ class Shop {
       this.#set("db", { kind: "StatefulSet", replicas: this.#between(1, 2) }),
       this.#set("batch", { replicas: this.#between(1, 3), cpu: this.#big, recreates: true }),
       this.#set("worker", { namespace: team, replicas: 2, recreates: true }),
+      ...this.#data.create(),
     ];
   }
 
@@ -113,7 +123,7 @@ class Shop {
         !(hasUser && UNKNOWN_TO_USERS.test(title)),
     );
     const ofRules = [...this.#ruleEdits(), ...this.#ruledEdits()];
-    const [title, edit] = this.#pick(this.#pick([edits, edits, ofRules]));
+    const [title, edit] = this.#pick(this.#pick([edits, edits, ofRules, this.#data.edits()]));
     const action = edit();
     return { title, ...action, user: hasUser ? userFor(action, this.namespace) : undefined };
   }
@@ -143,6 +153,11 @@ class Shop {
       ],
       ["edit the validating webhook", () => hook({ app: mostly("guarded") })],
       ["edit the mutating webhook", () => hook({ app: mostly("injected"), patch: patch() })],
+      [
+        "edit Pod Security",
+        () =>
+          applying(rule.podSecurity(this.team, this.#pick(["baseline", "baseline", "restricted"]))),
+      ],
       ["edit the role", () => applying(...rule.rights(namespace, "Role", grant()))],
       ["edit the cluster role", () => applying(...rule.rights(namespace, "ClusterRole", grant()))],
     ];
@@ -366,7 +381,11 @@ class Shop {
         "scale under a quota",
         () => applying(this.#set("worker", { replicas: this.#between(1, 5) })),
       ],
-      ["edit the quota", () => applying(this.#quota(this.#between(1, 5)))],
+      [
+        "edit the quota",
+        () =>
+          applying(this.#quota(this.#between(1, 5), this.#pick([{}, { "limits.memory": "1Gi" }]))),
+      ],
       [
         "edit the limit range",
         () =>
@@ -405,9 +424,9 @@ class Shop {
     return manifest("v1 ConfigMap", `${this.namespace}/settings`, { data });
   }
 
-  /** @param {number} pods */
-  #quota(pods) {
-    const spec = { hard: { pods: String(pods), persistentvolumeclaims: "1" } };
+  /** @param {number} pods @param {object} [more] */
+  #quota(pods, more) {
+    const spec = { hard: { pods: String(pods), persistentvolumeclaims: "1", ...more } };
     return manifest("v1 ResourceQuota", `${this.team}/limits`, { spec });
   }
 

@@ -2,7 +2,8 @@
 /** The manifests of the generated applications. Pods are host processes. Pure. */
 
 /**
- * @typedef {{ apiVersion: string, kind: string, metadata: { name: string, namespace?: string },
+ * @typedef {{ apiVersion: string, kind: string, metadata: { name: string, namespace?: string,
+ *   ownerReferences?: readonly { name: string }[] },
  *   [field: string]: unknown }} Manifest
  * @typedef {object} App
  * @property {string} name Has no dash, so that the name of a pod shows its workload.
@@ -17,6 +18,7 @@
  * @property {boolean} [recreates] Whether the old pods end before the new ones begin.
  * @property {string} [waitFor]
  * @property {string} [claim]
+ * @property {object} [retention] The retention policy of a stateful set's claims.
  * @property {boolean} [isSuspended]
  * @property {string[]} [command]
  * @property {object} [pod] More fields of the pods' spec.
@@ -50,7 +52,13 @@ export function workload(app) {
   const selected = { selector: { matchLabels: labels }, template };
   const specs = {
     Deployment: { ...selected, replicas, ...(app.recreates && { strategy: { type: "Recreate" } }) },
-    StatefulSet: { ...selected, replicas, serviceName: name, volumeClaimTemplates: [CLAIM] },
+    StatefulSet: {
+      ...selected,
+      replicas,
+      serviceName: name,
+      volumeClaimTemplates: [CLAIM],
+      persistentVolumeClaimRetentionPolicy: app.retention,
+    },
     DaemonSet: selected,
     Job: { parallelism: replicas, suspend: app.isSuspended ?? false, template },
     Pod: template.spec,

@@ -5,7 +5,7 @@
  */
 
 /**
- * @typedef {{ pods: readonly any[], workloads: readonly any[], claims: readonly any[] }} Snapshot
+ * @typedef {{ pods: readonly any[], workloads: readonly any[], claims: readonly any[], volumes: readonly any[] }} Snapshot
  *   Workloads include replica sets, and have a `kind`.
  * @typedef {object} RealWorkload
  * @property {string[]} created Nodes of the new pods; `none` for a pod without one.
@@ -84,6 +84,23 @@ export function observeWaiting(before, after) {
     }));
 }
 
+/** The claims and volumes that are gone or being deleted, as `namespace kind/name`. @param {Snapshot} before @param {Snapshot} after */
+export function observeDeletedData(before, after) {
+  const living = dataOf(after);
+  return [...dataOf(before)].flatMap(([uid, name]) => (living.has(uid) ? [] : name)).toSorted();
+}
+
+/** Names by UID. @param {Snapshot} snapshot @returns {Map<string, string>} */
+function dataOf({ claims, volumes }) {
+  const living = [...claims, ...volumes].filter(({ metadata }) => !metadata.deletionTimestamp);
+  return new Map(
+    living.map(({ metadata: { uid, namespace, name } }) => [
+      uid,
+      namespace ? `${namespace} persistentvolumeclaim/${name}` : `persistentvolume/${name}`,
+    ]),
+  );
+}
+
 /** Whether a new replica set or job lacks pods that the API server refuses. @param {Snapshot} before @param {Snapshot} after */
 export function hasRefusedPods(before, after) {
   return after.workloads.some((one) => {
@@ -107,10 +124,11 @@ export function isBusy({ pods, workloads }) {
   return pods.some(isPodBusy) || workloads.some(isBehind);
 }
 
-/** Equal for snapshots in which the same pods are in the same state. @param {Snapshot} snapshot */
-export function signatureOf({ pods }) {
-  return pods
+/** Equal for snapshots in which the same pods are in the same state, and the same data exists. @param {Snapshot} snapshot */
+export function signatureOf(snapshot) {
+  return snapshot.pods
     .map((pod) => [pod.metadata.uid, nodeOf(pod), isReady(pod), pod.status.phase].join())
+    .concat([...dataOf(snapshot).keys()])
     .toSorted()
     .join();
 }

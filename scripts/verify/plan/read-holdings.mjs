@@ -1,6 +1,6 @@
 // @ts-check
 /** Asks the server which rights and data a shop has. Import it after the build. */
-import { CONFIG_MAPS, ifFound } from "@sagong/api";
+import { CONFIG_MAPS, ifFound, isApiError, PODS } from "@sagong/api";
 import { READABLE, VERBS, widgetsOf } from "./rule-manifests.mjs";
 
 /** @typedef {Map<string, readonly string[]>} Holdings Rights or fields, by `namespace kind/name`. */
@@ -37,6 +37,31 @@ export async function readHoldings(client, shop, pods) {
     if (status.allowed) allowed.push(JSON.stringify(resourceAttributes));
   }
   return holdings.set(`${shop} deployment/reader`, allowed);
+}
+
+/**
+ * The server's answer to one more pod of each deployment, by `namespace kind/name`. An empty message
+ * admits the pod.
+ * @param {any} client @param {readonly any[]} deployments
+ * @returns {Promise<import("./compare.mjs").Health["refusals"]>}
+ */
+export async function readRefusals(client, deployments) {
+  const refusals = new Map();
+  for (const { metadata, spec } of deployments.filter((one) => one.spec.replicas > 0)) {
+    const { namespace, name, generation } = metadata;
+    const own = { ...spec.template.metadata, namespace, name: `${name}-next` };
+    const message = await client
+      .create(PODS, { metadata: own, spec: spec.template.spec }, { dryRun: true })
+      .then(
+        () => "",
+        (/** @type {unknown} */ error) => {
+          if (isApiError(error)) return error.message;
+          throw error;
+        },
+      );
+    refusals.set(`${namespace} deployment/${name}`, { generation, message });
+  }
+  return refusals;
 }
 
 /**

@@ -19,7 +19,7 @@ import { connectAsAdmin } from "../../../packages/orchestrator/dist/layout/write
 import { retryUntil } from "../../../test/dist/support/until.js";
 import { root } from "../../lib/prepare.mjs";
 import { isBusy } from "./observe.mjs";
-import { readHoldings, readVariables } from "./read-holdings.mjs";
+import { readHoldings, readRefusals, readVariables } from "./read-holdings.mjs";
 
 /** @typedef {import("./generate-changes.mjs").Change} Change */
 
@@ -30,7 +30,13 @@ const POLL_MS = 100;
 const QUIET_MS = 700;
 const WORKLOADS = [api.DEPLOYMENTS, api.REPLICA_SETS, api.STATEFUL_SETS, api.DAEMON_SETS, api.JOBS];
 /** @type {readonly api.Resource[]} */
-const WATCHED = [api.PODS, api.PERSISTENT_VOLUME_CLAIMS, api.NAMESPACES, ...WORKLOADS];
+const WATCHED = [
+  api.PODS,
+  api.PERSISTENT_VOLUME_CLAIMS,
+  api.PERSISTENT_VOLUMES,
+  api.NAMESPACES,
+  ...WORKLOADS,
+];
 const KUBECTL = existsSync(`${root}.tools/kubectl`) ? `${root}.tools/kubectl` : "kubectl";
 
 export class RealCluster {
@@ -81,6 +87,7 @@ export class RealCluster {
     return {
       pods: this.#list(api.PODS),
       claims: this.#list(api.PERSISTENT_VOLUME_CLAIMS),
+      volumes: this.#list(api.PERSISTENT_VOLUMES),
       workloads: WORKLOADS.flatMap((one) =>
         this.#list(one).map((object) => ({ ...object, kind: one.kind })),
       ),
@@ -167,6 +174,7 @@ export class RealCluster {
       namespace,
       answers,
       holdings,
+      refusals: await readRefusals(this.#client, this.#list(api.DEPLOYMENTS)),
       variables: await readVariables(this.#client, namespace, pods),
     };
   }
@@ -228,7 +236,8 @@ export class RealCluster {
   /** @param {typeof planCommand} command @param {readonly string[]} flags @param {Change} change */
   async #runWithFile(command, flags, change) {
     if ("apply" in change) {
-      const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: change.apply });
+      const items = await Promise.all(change.apply.map((one) => this.#withOwnerUids(one)));
+      const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
       return this.#run(command, ["-f", "-", ...flags], list);
     }
     const { code, out, err } = await this.#run(
@@ -238,6 +247,15 @@ export class RealCluster {
     );
     if (code !== 0) throw new Error(`import failed: ${err}`);
     return this.#run(command, ["-f", "-", "-n", change.namespace ?? "", ...flags], out);
+  }
+
+  /** The generated owners are config maps. @param {import("./manifests.mjs").Manifest} object */
+  async #withOwnerUids(object) {
+    const { namespace, ownerReferences: [owner] = [] } = object.metadata;
+    if (!owner) return object;
+    const { metadata } = await this.#client.get(api.CONFIG_MAPS, { namespace, name: owner.name });
+    const ownerReferences = [{ ...owner, uid: metadata.uid }];
+    return { ...object, metadata: { ...object.metadata, ownerReferences } };
   }
 
   /** Runs a command in this process, which saves the time of its start. @param {typeof planCommand} command @param {readonly string[]} words */
