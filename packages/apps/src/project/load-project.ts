@@ -65,8 +65,6 @@ export const VOLUMES = "volumes";
 
 const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const MANIFESTS = [".yaml", ".yml", ".json"];
-/** Files that change a compose project as soon as they are created. */
-const OPTIONAL_SOURCE = /^(?:\.env|(?:docker-)?compose(?:\.override)?\.ya?ml)$/;
 
 /** Throws `ImportError` or `ObjectError`. */
 export async function loadProject(choice: ProjectSelection, io: Io): Promise<DevProject> {
@@ -176,8 +174,12 @@ function loadComposeProject(
     files: {
       ...disk,
       documents: (path) => disk.documents(recordSource(path)),
-      kindOf: (path) =>
-        disk.kindOf(OPTIONAL_SOURCE.test(basename(path)) ? recordSource(path) : path),
+      kindOf: (path) => {
+        const kind = disk.kindOf(path);
+        // A missing file, such as an optional env file, changes the project when it is created.
+        if (kind === undefined) recordSource(path);
+        return kind;
+      },
       text: (path) => disk.text(recordSource(path)),
       bytes: (path) => disk.bytes(recordSource(path)),
     },
@@ -187,9 +189,14 @@ function loadComposeProject(
     envFiles,
     ...(production ? { production } : { live: liveSettings(choice) }),
   };
-  const { project, files, workloads, remarks } = importFiles(
+  const { project, model, files, workloads, remarks } = importFiles(
     environment === undefined ? options : forEnvironment(options, environment),
   );
+  for (const { storage } of workloads.flatMap(({ mounts }) => mounts)) {
+    // A mounted folder that the node creates changes nothing in the project.
+    const { type, path = "" } = (storage.kind === "direct" && storage.volume.hostPath) || {};
+    if (type === "DirectoryOrCreate") sources.delete(resolve(path));
+  }
   const [source = ""] = project.files;
   const parsed = files.flatMap(({ objects }) =>
     objects.flatMap((object) => readManifest(object, source)),
