@@ -9,6 +9,7 @@ export const JOURNEYS = [
   "test/why/failures.test.ts",
   "test/deploy/service.test.ts",
   "test/deploy/servers.test.ts",
+  "test/deploy/projects.test.ts",
   "test/kubernetes/scenarios.test.ts",
   "test/package/host-projects.test.ts",
   "test/machines/control-plane.test.ts",

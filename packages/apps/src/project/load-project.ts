@@ -39,6 +39,8 @@ interface ProjectContent {
   /** Files and folders that describe the app. */
   readonly sources: readonly string[];
   readonly isChart?: boolean;
+  /** The value of `x-isolated`. */
+  readonly isIsolated?: boolean | undefined;
 }
 
 export interface ProjectSelection {
@@ -208,6 +210,7 @@ function loadComposeProject(
     workloads,
     warnings: remarks.filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild)),
     sources: [...sources],
+    isIsolated: model?.isIsolated,
   };
 }
 

@@ -45,6 +45,7 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
   const include = fields.list("include").map((one) => (isSourceMap(one) ? one : { path: one }));
   const backup = fields.tree("x-backup");
   const notify = fields.tree("x-notify");
+  const isolated = fields.flag("x-isolated");
   // Only the names of other extensions matter.
   const extensions = fields.keys.filter((key) => key.startsWith("x-")).map((key) => [key, ""]);
   fields.text("name");
@@ -56,6 +57,8 @@ export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap
     ...(hasNoVolumes ? { volumes: usedVolumes(services) } : {}),
     ...(backup === undefined ? {} : { "x-backup": backup }),
     ...(notify === undefined ? {} : { "x-notify": notify }),
+    // Merging expects a map under each top-level key.
+    ...(isolated === undefined ? {} : { "x-isolated": { value: String(isolated) } }),
     extensions: Object.fromEntries(extensions),
     include,
   };

@@ -40,6 +40,8 @@ export interface ComposeProject {
   readonly extensions: SourceMap;
   /** The top-level `x-notify`. */
   readonly notify?: SourceMap[string] | undefined;
+  /** The top-level `x-isolated`. */
+  readonly isIsolated?: boolean | undefined;
   /** The top-level `x-backup`. */
   readonly backup?: SourceMap[string] | undefined;
 }
@@ -75,6 +77,7 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
     secrets: asMap(tree["secrets"]),
     extensions: asMap(tree["extensions"]),
     notify: tree["x-notify"],
+    isIsolated: new Fields(asMap(tree["x-isolated"]), "x-isolated", remarks).flag("value"),
     backup: tree["x-backup"],
   };
   checkConsistency(project, remarks);

@@ -18,7 +18,11 @@ const KEY = "x-backup";
 
 /** Returns the Secret for the top-level key, if there is one. Throws `ImportError`. */
 export function backupSecretOf({ project, remarks, secrets }: ComposeContext): DataSet | undefined {
-  reportMisspelledKeys(new Fields(project.extensions, "", remarks), [KEY, "x-notify"]);
+  reportMisspelledKeys(new Fields(project.extensions, "", remarks), [
+    KEY,
+    "x-notify",
+    "x-isolated",
+  ]);
   if (project.backup === undefined) return undefined;
   const fields = new Fields(project.backup, KEY, remarks);
   const keep = isSourceMap(fields.tree("keep"))

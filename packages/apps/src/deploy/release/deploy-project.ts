@@ -26,6 +26,7 @@ import {
   withTarget,
 } from "./deployed-project.js";
 import { findAuthor } from "../../project/find-author.js";
+import { isolateProject } from "./isolate-project.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
@@ -171,15 +172,17 @@ export async function deploy(
 
 async function draftRelease(
   { session, servers }: Pick<Target, "session" | "servers">,
-  { project, built, flags }: Deployment,
+  { project: loaded, built, flags }: Deployment,
   context: CommandContext,
 ): Promise<Pick<ReleaseOffer, "release" | "releases" | "remarks">> {
   const { io, clock } = context;
   const [releases, origin] = await Promise.all([
     listReleases(session),
-    findAuthor(project.folder, io),
+    findAuthor(loaded.folder, io),
   ]);
   const [current, number] = [currentRelease(releases), nextNumber(releases)];
+  const live = current?.content.objects;
+  const project = isolateProject(loaded, { live, hasServers: servers.length > 0 });
   const owner = (current ?? releases.at(-1))?.project ?? project.name;
   if (owner !== project.name)
     throw new CommandError(
