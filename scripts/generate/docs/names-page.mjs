@@ -45,6 +45,7 @@ template-digest | pod | deploy | tells new pods from old ones
 notified notify-test | Secret | Sagong, deploy | the deliveries to a webhook; a request for a test message
 rehearsal-of | label of a Namespace | backup | the namespace whose restore is rehearsed
 kept-images | Namespace | deploy | images that nodes must keep
+expire-images | Namespace | deploy | nodes remove the other sent images
 configuration | workload, pod | Sagong | digest of the ConfigMaps and Secrets in use
 on-demand | Service | Sagong | the autoscaler that scales its pods to zero
 nodes-without-room | claim | Sagong | nodes where the driver had no room

@@ -198,6 +198,8 @@ export {
   type ImageAction,
   imageActionOf,
   imageActionPath,
+  EXPIRE_IMAGES,
+  isExpiredImage,
   isKeptImage,
   isSentImage,
   KEPT_IMAGES,

@@ -1,5 +1,5 @@
 import { DEPLOYMENTS, NAMESPACES } from "@sagong/api";
-import { KEPT_IMAGES, TEMPLATE_DIGEST } from "@sagong/api/extensions";
+import { EXPIRE_IMAGES, KEPT_IMAGES, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { readLatestChanges } from "./latest-changes.js";
@@ -12,7 +12,9 @@ function released(image: string): object {
 
 it("names the field that a release has changed, and no digests", async () => {
   const versions = { before: released("one"), object: released("two") };
-  const object = { metadata: { annotations: { [KEPT_IMAGES]: "sha256:a" } } };
+  const object = {
+    metadata: { annotations: { [KEPT_IMAGES]: "sha256:a", [EXPIRE_IMAGES]: "true" } },
+  };
   const kept = {
     resource: NAMESPACES,
     name: "shop",

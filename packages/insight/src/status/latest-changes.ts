@@ -1,6 +1,6 @@
 /** The latest changes by people and programs, each in one line. */
 import { isApiError, qualifiedResource } from "@sagong/api";
-import { KEPT_IMAGES, RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
+import { EXPIRE_IMAGES, KEPT_IMAGES, RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
 import { groupBy } from "@sagong/base";
 import {
   ObjectError,
@@ -15,7 +15,7 @@ import { traceLatestChanges } from "./trace-latest-changes.js";
 
 /** Number of changes that are read if there are releases, each of which has several. */
 const RELEASE_CHANGES_MAX = 100;
-const KEPT_IMAGES_FIELD = `metadata.annotations.${KEPT_IMAGES}`;
+const IMAGE_FIELDS = [KEPT_IMAGES, EXPIRE_IMAGES].map((key) => `metadata.annotations.${key}`);
 const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "CronJob"];
 
 /**
@@ -52,7 +52,8 @@ export async function readLatestChanges(
 
 /** A release lists its images in the namespace before it begins. */
 function onlyKeepsImages({ what, fields }: RecentChange): boolean {
-  return what === "changed" && fields.length === 1 && fields[0]?.field === KEPT_IMAGES_FIELD;
+  const isOfImages = fields.every(({ field }) => IMAGE_FIELDS.includes(field));
+  return what === "changed" && fields.length > 0 && isOfImages;
 }
 
 /** The release that was under way when one of its project's objects changed. */

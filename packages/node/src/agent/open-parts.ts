@@ -13,6 +13,7 @@ import { NodeNetwork } from "./network/node-network.js";
 import { NodeEvents } from "./node-status/node-events.js";
 import { ImageAccess } from "./pod/images/image-access.js";
 import { NodeImages } from "./pod/images/node-images.js";
+import { isNamedByPod } from "./pod/images/sent-image-rules.js";
 import { ProbeMetrics } from "./pod/probes/probe-metrics.js";
 import type { NodePods } from "./pods/node-pods.js";
 import { StatusManager } from "./pods/status-manager.js";
@@ -69,12 +70,19 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
   const metrics = new AgentMetrics(nodeName, dependencies);
   const imageAccess = new ImageAccess(clock, options.imageVerification);
   const storage = new NodeStorage(options, { ...dependencies, events, imageAccess });
-  const sentImages = new SentImages(nodeName, dependencies);
-  const isKept = (name: string): Promise<boolean> => sentImages.isKept(name);
   const ofNode = { resource: PODS, fieldSelector: `spec.nodeName=${nodeName}` };
   const self = { resource: NODES, fieldSelector: `metadata.name=${nodeName}` };
   const assignedPods = new Informer(ofNode, dependencies);
   const nodes = new Informer(self, dependencies);
+  const images: NodeImages = new NodeImages({
+    ...dependencies,
+    imageAccess,
+    volumeImages: storage.images,
+    isKept: async (name) => isNamedByPod(name, assignedPods.list()) || sentImages.isKept(name),
+    isExpired: (name) => sentImages.isExpired(name),
+  });
+  const onWanted = (name: string): void => images.noteSent(name);
+  const sentImages = new SentImages(nodeName, { ...dependencies, onWanted });
   return {
     events,
     nodeEvents,
@@ -85,7 +93,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     tokens: new TokenManager(dependencies),
     trustBundles: new TrustBundles(dependencies),
     imageAccess,
-    images: new NodeImages({ ...dependencies, imageAccess, volumeImages: storage.images, isKept }),
+    images,
     sentImages,
     storage,
     backups: new VolumeBackups(options, {

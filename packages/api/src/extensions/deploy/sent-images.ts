@@ -75,3 +75,14 @@ export const KEPT_IMAGES = "sagong.dev/kept-images";
 export function isKeptImage(digest: string, { metadata }: Namespace): boolean {
   return metadata.annotations?.[KEPT_IMAGES]?.split(",").includes(digest) ?? true;
 }
+
+/**
+ * Annotation of a Namespace: `true` lets nodes remove the other sent images before a disk fills.
+ * Only servers get it, because the clusters on a developer's computer share one image store.
+ */
+export const EXPIRE_IMAGES = "sagong.dev/expire-images";
+
+export function isExpiredImage(digest: string, namespace: Namespace): boolean {
+  const mayExpire = namespace.metadata.annotations?.[EXPIRE_IMAGES] === "true";
+  return mayExpire && !isKeptImage(digest, namespace);
+}

@@ -147,6 +147,7 @@ export async function deploy(
       await keepImages(
         leased,
         kept.map(({ reference }) => reference),
+        { hasServers: servers.length > 0 },
       );
       await acme.apply(leased);
       return final;

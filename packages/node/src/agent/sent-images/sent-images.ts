@@ -9,11 +9,13 @@
 import type { Readable } from "node:stream";
 import { ifFound, MESSAGE_PARTS, NAMESPACES } from "@sagong/api";
 import {
+  isExpiredImage,
   isKeptImage,
   type MissingBlob,
   parseSentImage,
   type SentBlob,
 } from "@sagong/api/extensions";
+import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { NodeClient } from "@sagong/client/agent";
@@ -36,6 +38,8 @@ export interface SentImagesDependencies {
   readonly random: Random;
   /** Returns this node's current client certificate, for requests to other nodes. */
   readonly readNodeClient: () => NodeClient;
+  /** Called when a sender or a pod asks for an image, which the node may have already. */
+  readonly onWanted: (image: string) => void;
 }
 
 interface RunningUpload {
@@ -59,6 +63,7 @@ export class SentImages {
 
   /** Returns the blobs that the node lacks. Rejects if the disk has no room for them. */
   async findMissing(image: string, blobs: readonly SentBlob[]): Promise<readonly MissingBlob[]> {
+    this.#dependencies.onWanted(image);
     const store = await this.#local.openStore();
     await this.#endUploads(image);
     const missing: MissingBlob[] = [];
@@ -94,6 +99,7 @@ export class SentImages {
 
   /** Makes the image ready for containers. Asks the other nodes if this node does not have it. */
   async fetch(image: string): Promise<void> {
+    this.#dependencies.onWanted(image);
     const local = this.#local;
     const store = await local.openStore();
     if (!(await store.find(image))) await this.#pullFromNodes(store, image);
@@ -112,13 +118,25 @@ export class SentImages {
   }
 
   /** Whether a kept release needs the image. False for other images, and if the namespace is gone. */
-  async isKept(image: string): Promise<boolean> {
+  isKept(image: string): Promise<boolean> {
+    return this.#askNamespace(image, isKeptImage);
+  }
+
+  /** Whether the image may go before the disk fills. False in the same cases as `isKept`. */
+  isExpired(image: string): Promise<boolean> {
+    return this.#askNamespace(image, isExpiredImage);
+  }
+
+  async #askNamespace(
+    image: string,
+    question: (digest: string, namespace: Namespace) => boolean,
+  ): Promise<boolean> {
     const sent = parseSentImage(image);
     if (!sent) return false;
     const { client } = this.#dependencies;
     const { signal } = this.#closing;
     const namespace = await ifFound(client.get(NAMESPACES, { name: sent.namespace }, { signal }));
-    return namespace !== undefined && isKeptImage(sent.digest, namespace);
+    return namespace !== undefined && question(sent.digest, namespace);
   }
 
   /** Stops all downloads. The next agent resumes them. */

@@ -1,11 +1,11 @@
-/** The images of a node: lists them for its status, and removes unused ones when the disk is full. */
+/** The images of a node: lists them for its status, and removes those that nobody needs. */
 import type { ContainerImage } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.js";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import type { ImageAccess } from "./image-access.js";
-import { planImageGc, type TrackedImage } from "./plan-image-gc.js";
+import { isIdleSentImage, planImageGc, type TrackedImage } from "./plan-image-gc.js";
 import { mustKeepSentImage } from "./sent-image-rules.js";
 
 export interface NodeImagesDependencies {
@@ -15,8 +15,12 @@ export interface NodeImagesDependencies {
   readonly imageAccess: ImageAccess;
   /** Images that are used as volumes. */
   readonly volumeImages: CollectedImages;
-  /** Whether a kept release needs the image with this name. */
+  /** Whether a kept release or a pod of this node needs the image with this name. */
   readonly isKept: (name: string) => Promise<boolean>;
+  /** Whether the image with this name was sent for a release that is no longer kept. */
+  readonly isExpired: (name: string) => Promise<boolean>;
+  /** Default: the real disk. */
+  readonly diskSpace?: typeof diskSpace;
 }
 
 /** The kubelet's intervals for updating the image list and for checking the disk. */
@@ -69,6 +73,13 @@ export class NodeImages {
       });
   }
 
+  /** A deployment lists its images as kept only after it has sent all of them. */
+  noteSent(name: string): void {
+    const usedAtMs = this.#dependencies.clock.wallMs();
+    for (const [id, tracked] of this.#seen)
+      if (tracked.image.digests.includes(name)) this.#seen.set(id, { ...tracked, usedAtMs });
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -104,8 +115,10 @@ export class NodeImages {
     image: RuntimeImage,
     { isUsed, nowMs }: { readonly isUsed: boolean; readonly nowMs: number },
   ): void {
-    const { firstSeenAtMs = nowMs, usedAtMs = 0 } = this.#seen.get(image.id) ?? {};
-    this.#seen.set(image.id, { image, firstSeenAtMs, usedAtMs: isUsed ? nowMs : usedAtMs });
+    const { firstSeenAtMs = nowMs, usedAtMs = 0, image: before } = this.#seen.get(image.id) ?? {};
+    const hasNewName = before && image.digests.some((name) => !before.digests.includes(name));
+    const lastUseMs = isUsed || hasNewName ? nowMs : usedAtMs;
+    this.#seen.set(image.id, { image, firstSeenAtMs, usedAtMs: lastUseMs });
   }
 
   async #collectGarbage(
@@ -113,17 +126,30 @@ export class NodeImages {
     images: readonly RuntimeImage[],
     nowMs: number,
   ): Promise<void> {
-    const { logger, isKept } = this.#dependencies;
+    const { logger, isKept, diskSpace: readDisk = diskSpace } = this.#dependencies;
     const seen: TrackedImage[] = [];
     for (const image of images) {
+      if (await mustKeepSentImage(image, isKept)) continue;
+      if (await this.#hasExpired(image, nowMs)) {
+        logger.info("removing an image of an expired release", { image: image.digests[0] });
+        await service.removeImage(image.id);
+        this.#seen.delete(image.id);
+      }
       const tracked = this.#seen.get(image.id);
-      if (tracked && !(await mustKeepSentImage(image, isKept))) seen.push(tracked);
+      if (tracked) seen.push(tracked);
     }
-    const room = await diskSpace((await service.usage()).path);
+    const room = await readDisk((await service.usage()).path);
     for (const { id, digests } of planImageGc(seen, { nowMs, room })) {
       logger.info("removing an image, since the disk fills", { image: digests[0] ?? id });
       await service.removeImage(id);
       this.#seen.delete(id);
     }
+  }
+
+  async #hasExpired({ id, digests }: RuntimeImage, nowMs: number): Promise<boolean> {
+    for (const name of digests) if (!(await this.#dependencies.isExpired(name))) return false;
+    // The image may have been sent again during those requests.
+    const tracked = this.#seen.get(id);
+    return tracked !== undefined && isIdleSentImage(tracked, nowMs);
   }
 }

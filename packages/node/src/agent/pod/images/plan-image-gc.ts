@@ -4,6 +4,7 @@
  */
 import type { DiskReserve } from "@sagong/base";
 import type { RuntimeImage } from "../../runtime/image-service.js";
+import { isOnlySent } from "./sent-image-rules.js";
 
 export interface TrackedImage {
   readonly image: RuntimeImage;
@@ -19,6 +20,15 @@ export interface TrackedImage {
 const [BEGIN_SHARE, END_SHARE] = [0.85, 0.8];
 /** The kubelet's --minimum-image-ttl-duration: a new image is probably about to be used. */
 const AGE_MS_MIN = 120_000;
+/** Covers the time from the upload of an image to the start of its release. */
+const SENT_IDLE_MS = 3_600_000;
+
+export function isIdleSentImage(
+  { image, firstSeenAtMs, usedAtMs }: TrackedImage,
+  nowMs: number,
+): boolean {
+  return isOnlySent(image) && nowMs - Math.max(firstSeenAtMs, usedAtMs) >= SENT_IDLE_MS;
+}
 
 /**
  * Returns the images to remove until the disk has enough space. Images that were unused for the

@@ -1,6 +1,17 @@
-import { isKeptImage, KEPT_IMAGES, parseSentImage } from "@sagong/api/extensions";
+import {
+  EXPIRE_IMAGES,
+  isExpiredImage,
+  isKeptImage,
+  KEPT_IMAGES,
+  parseSentImage,
+} from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
-import { mustKeepSentImage, sentImageRefusal, sentNameOf } from "./sent-image-rules.js";
+import {
+  isNamedByPod,
+  mustKeepSentImage,
+  sentImageRefusal,
+  sentNameOf,
+} from "./sent-image-rules.js";
 
 const [NEW, OLD] = [`sha256:${"a".repeat(64)}`, `sha256:${"b".repeat(64)}`];
 const sent = (digest: string): string => `sagong.alt/shop/web@${digest}`;
@@ -39,4 +50,19 @@ describe("mustKeepSentImage()", () => {
     const image = { id: "id", tags, digests, sizeBytes: 1 };
     expect(await mustKeepSentImage(image, isKept)).toBe(expected);
   });
+});
+
+it.each([
+  [{ [KEPT_IMAGES]: NEW, [EXPIRE_IMAGES]: "true" }, true],
+  [{ [KEPT_IMAGES]: `${NEW},${OLD}`, [EXPIRE_IMAGES]: "true" }, false],
+  [{ [KEPT_IMAGES]: NEW }, false],
+  [{ [EXPIRE_IMAGES]: "true" }, false],
+])("isExpiredImage() needs a list without the image, and permission: %#", (annotations, is) => {
+  expect(isExpiredImage(OLD, { metadata: { annotations } })).toBe(is);
+});
+
+it("isNamedByPod() finds the image of a container that has not started", () => {
+  const initContainers = [{ name: "a", image: `docker://${sent(OLD)}` }];
+  const pods = [{ metadata: {}, spec: { initContainers, containers: [] } }];
+  expect([isNamedByPod(sent(OLD), pods), isNamedByPod(sent(NEW), pods)]).toEqual([true, false]);
 });

@@ -1,6 +1,7 @@
 /** Rules for the images that `sagong deploy` has sent: who may use them, and how long they stay. */
 import { MESSAGE_PARTS } from "@sagong/api";
 import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { parseImageReference, storedName } from "../../../images/format/image-reference.js";
 import { ImageError } from "../../../images/image-error.js";
 import type { RuntimeImage } from "../../runtime/image-service.js";
@@ -27,6 +28,13 @@ export function sentImageRefusal(name: string, namespace: string): string | unde
 /** Whether the image is on the node only because it was sent. Pods cannot use it by its id. */
 export function isOnlySent({ tags, digests }: RuntimeImage): boolean {
   return tags.length === 0 && digests.length > 0 && digests.every(isSentImage);
+}
+
+/** Whether a pod needs the sent image, even if its container has not been created yet. */
+export function isNamedByPod(name: string, pods: readonly Pod[]): boolean {
+  return pods
+    .flatMap(({ spec }) => [spec?.initContainers, spec?.containers, spec?.ephemeralContainers])
+    .some((containers) => containers?.some(({ image = "" }) => sentNameOf(image) === name));
 }
 
 /** Whether garbage collection must spare the image, because no registry could give it back. */
