@@ -107,6 +107,11 @@ export class ClusterObjects {
           `cannot use ${name}: expected YAML or JSON text, not the name of a file; pass the content of ${source}`,
         );
       }
+      if (ArrayBuffer.isView(source)) {
+        throw new ObjectError(
+          `cannot use ${name}: expected YAML or JSON text, not bytes; read the file with "utf8"`,
+        );
+      }
       return typeof source === "string"
         ? parseManifests(withoutIndent(source), name)
         : readManifest(source, name);

@@ -39,7 +39,7 @@ export function serviceAddress(
 function missingPortError(shown: string, choice: PortChoice): ObjectError {
   return new ObjectError(
     choice === undefined
-      ? `${shown} has no port: expected one in its spec, or as an option`
+      ? `${shown} has no port: expected one in its spec, or the option { port }`
       : `${shown} has no port ${choice}`,
   );
 }

@@ -175,6 +175,7 @@ describe("a cluster for a test", () => {
   it.each([
     ["a: b: c", "cannot parse manifest: line 1, column 4: Nested mappings are not allowed"],
     ["./web.yaml", "expected YAML or JSON text, not the name of a file"],
+    [Buffer.from("{}"), "expected YAML or JSON text, not bytes"],
     [{ apiVersion: "v1" }, "cannot use manifest: object: kind not set"],
     [[WEB, { kind: "Pod" }], "cannot use manifests[1]: object: apiVersion not set"],
     [{ apiVersion: "v1", kind: "Podd", metadata: { name: "a" } }, 'no matches for kind "Podd"'],

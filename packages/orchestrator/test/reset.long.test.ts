@@ -198,6 +198,20 @@ it(
   },
 );
 
+it("a snapshot right after the start has every object that the cluster creates by itself", async () => {
+  const cluster = await start();
+  await cluster.snapshot();
+  const { client } = connectWithKubeconfig(cluster.kubeconfig, { clock: realClock() });
+  onTestFinished(() => client.close());
+  const names = async () =>
+    Object.keys(await readAll(client)).filter((name) => !name.startsWith("events."));
+  const own = await names();
+  await cluster.reset();
+  expect(await names()).toEqual(own);
+  await cluster.apply(workload("Deployment", "a", 1));
+  await cluster.ready("deployment/a", PATIENT);
+});
+
 it("reset() kills later pods, and starts only those pods again that a test has changed", async () => {
   const cluster = await start();
   const folder = temporaryFolder();

@@ -106,7 +106,12 @@ export class BootstrapObjects {
    * expects them as soon as the server is ready. Returns undefined if they exist.
    */
   completeGroup(group: string): Promise<void> | undefined {
-    return this.#hasLateObjects || !LATE_GROUPS.has(group) ? undefined : this.#ensureLateObjects();
+    return LATE_GROUPS.has(group) ? this.complete() : undefined;
+  }
+
+  /** Does the same for all API groups. */
+  complete(): Promise<void> | undefined {
+    return this.#hasLateObjects ? undefined : this.#ensureLateObjects();
   }
 
   /** Whether the step has succeeded at least once. */

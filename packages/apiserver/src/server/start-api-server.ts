@@ -37,6 +37,8 @@ export interface RunningApiServer {
   readonly pki: ClusterPki;
   /** Resolves when the namespaces and the service `kubernetes` exist. */
   readonly bootstrapped: Promise<void>;
+  /** Stores the objects that otherwise follow a second after the start, such as the default roles. */
+  completeBootstrap(): Promise<void>;
   /**
    * Returns an in-process client that acts for `user`, by default for the server itself. The user's
    * name is also the field manager of the client's writes. If a component may act for other users
@@ -152,6 +154,7 @@ async function openApiServer(
     objectUrl,
     pki,
     bootstrapped: bootstrap.made,
+    completeBootstrap: async () => bootstrap.complete(),
     inProcessClient: (user, sender) => (user ? clients.clientFor(user, sender) : client),
     store: storage.store,
     storage: storage.storage,

@@ -119,7 +119,8 @@ function isIntegerUpTo(value: number, max: number): boolean {
 
 function checkIntegerFlag(flag: string, value: number, max: number): void {
   if (!isIntegerUpTo(value, max)) {
-    throw new ClusterError(`${flag} ${value}: expected a whole number from 0 to ${max}`);
+    const shown = typeof value === "number" ? value : JSON.stringify(value);
+    throw new ClusterError(`${flag} ${shown}: expected a whole number from 0 to ${max}`);
   }
 }
 

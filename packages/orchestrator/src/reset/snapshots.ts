@@ -7,6 +7,7 @@
  *    garbage collector's list of deleted owners.
  * R2 A pod's processes have ended before a pod with the same UID is written.
  * R3 A snapshot is a copy, so a compaction does not end it.
+ * R4 A snapshot has every object that the cluster creates only once, such as the default roles.
  */
 import { keyOf, type KubeObject, type ObjectKey } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -160,8 +161,8 @@ export class Snapshots {
   }
 
   async #readAtRest(): Promise<StoreState> {
-    const { clock, loops } = this.#dependencies;
-    await loops.started();
+    const { api, clock, loops } = this.#dependencies;
+    await Promise.all([api.completeBootstrap(), loops.started()]);
     const untilMs = clock.monotonicMs() + REST_LIMIT_MS;
     for (let before = await this.#read(); ;) {
       await delay(clock, REST_MS);

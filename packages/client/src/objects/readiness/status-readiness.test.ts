@@ -30,6 +30,7 @@ it.each<[string, ReadinessResource, object, string]>([
     { status: { phase: "Pending", ...condition("PodScheduled", "False", "no room") } },
     "waiting: it is Pending: no room",
   ],
+  ["a new pod", PODS, {}, "waiting: it is Pending: no scheduler has looked at it yet"],
   ["a terminated pod", PODS, { status: { phase: "Failed" } }, "failed: it has ended (Failed)"],
   [
     "a pod without a command, on a node without images",

@@ -53,7 +53,7 @@ export function readinessOf(resource: ReadinessResource, object: KubeObject): Re
   }
 }
 
-function podReadiness({ status }: Pod): Readiness {
+function podReadiness({ spec, status }: Pod): Readiness {
   const { phase = "Pending", conditions = [], containerStatuses = [], message } = status ?? {};
   if (phase === "Failed" || phase === "Succeeded") {
     return { state: "failed", why: `it has ended (${phase})${message ? `: ${message}` : ""}` };
@@ -65,6 +65,8 @@ function podReadiness({ status }: Pod): Readiness {
     conditions.find((one) => one.type === type),
   );
   if (ready?.status === "True") return READY;
+  if (phase === "Pending" && !scheduled && !spec?.nodeName)
+    return { state: "waiting", why: "it is Pending: no scheduler has looked at it yet" };
   const why = scheduled?.status === "False" ? scheduled.message : ready?.message;
   return { state: "waiting", why: `it is ${phase}${why ? `: ${why}` : ""}` };
 }
