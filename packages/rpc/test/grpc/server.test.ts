@@ -30,7 +30,7 @@ const RawService = {
 const TEXT = "50% of ∂ is\n – too much ";
 const message = (service: string): Uint8Array =>
   HealthCheckRequest.encode(HealthCheckRequest.create({ service }));
-const { ok, cancelled, deadlineExceeded, internal, resourceExhausted, unimplemented } = StatusCode;
+const { ok, deadlineExceeded, internal, resourceExhausted, unimplemented } = StatusCode;
 
 describe("gRPC over HTTP/2, as a server", () => {
   let server: RpcServer;
@@ -314,9 +314,8 @@ describe("gRPC over HTTP/2, as a server", () => {
       );
       await caller.call(path, addMessagePrefix(message(""))); // When this later call ends, the first one has begun.
       stream.close(8);
-      await vi.waitFor(() => expect(aborted).toBe(before + 1));
       expect(statusOf(await other)[0]).toBe(deadlineExceeded);
-      expect(cancelled).toBe(1);
+      await vi.waitFor(() => expect(aborted).toBe(before + 2)); // The first call has no deadline.
     });
   });
 });
