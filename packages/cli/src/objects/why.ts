@@ -9,7 +9,7 @@ import { UnknownTypeError, yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { isTransient } from "@sagong/insight/state";
 import { groupIncidents } from "@sagong/insight/incidents";
-import { type Answer, findDoubts, mergeSimilarAnswers, NOT_EXAMINED } from "@sagong/insight/why";
+import { type Answer, mergeSimilarAnswers } from "@sagong/insight/why";
 import * as common from "../session/common-options.js";
 import { ApiError, isApiError } from "@sagong/api";
 import { type Command, EXIT_PROBLEM, styleOf } from "@sagong/base/terminal";
@@ -39,6 +39,7 @@ import {
   incidentText,
   withOwnNamespace,
 } from "@sagong/insight/text";
+import { gapsText, healthySummary } from "./why/summary-text.js";
 import { readOverview } from "./why/overview.js";
 import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.js";
 import { resolveWorkloadName } from "./why/workload-words.js";
@@ -100,12 +101,15 @@ async function why(
   const { io } = session;
   const format = formatOf(flags);
   const nodes = flags.nodes || (format.kind === "table" && format.wide);
-  const view = format.kind === "table" ? { nodes, env: io.env, style: styleOf(io) } : undefined;
-  const { answers, notes } =
+  const view =
+    format.kind === "table"
+      ? { nodes, gapsFirst: true, env: io.env, style: styleOf(io) }
+      : undefined;
+  const { answers, gaps, notes } =
     words.length === 0 && !flags.filename
       ? await explainEverything(session, flags, view)
       : await explainNamed(session, { words, flags }, view);
-  if (view) io.out(healthySummary(answers, view));
+  if (view) io.out(healthySummary(answers, gaps, view));
   else printFormatted(io, format, formatValue(answers.length === 1 ? answers[0] : answers, format));
   for (const note of notes) io.err(`${note}\n`);
   if (flags.exitCode && answers.some(({ isWell }) => !isWell)) {
@@ -115,7 +119,9 @@ async function why(
 
 interface Findings {
   readonly answers: readonly Answer[];
-  /** Lines that say what could not be read or checked. */
+  /** The things that were not checked. */
+  readonly gaps: readonly string[];
+  /** Lines for the standard error. */
   readonly notes: readonly string[];
 }
 
@@ -134,9 +140,14 @@ async function explainEverything(
         .map((one) => explanationText(withOwnNamespace(one), view)),
     ];
     const [only, second] = answers;
+    session.io.out(gapsText(unchecked));
     session.io.out(only?.isWell && !second ? explanationText(only, view) : blocks.join("\n"));
   }
-  return { answers, notes: unchecked.map((one) => `Not checked: ${one}`) };
+  return {
+    answers,
+    gaps: unchecked,
+    notes: view ? [] : unchecked.map((one) => `Not checked: ${one}`),
+  };
 }
 
 /** With a `view`, prints the answers, also if one of the objects cannot be read. */
@@ -160,6 +171,7 @@ async function explainNamed(
   });
   const answers: Answer[] = [];
   const unseen = new Set<string>();
+  const gaps = new Set<string>();
   try {
     await forEachObject(chosen, async (object) => {
       const { resource, namespace = "", name } = object;
@@ -169,6 +181,9 @@ async function explainNamed(
       });
       for (const one of found.unseen) unseen.add(one);
       answers.push(found.answer);
+      // The answer about one of several healthy objects is not printed.
+      if (chosen.length > 1 && found.answer.isWell)
+        for (const one of found.answer.unchecked ?? []) gaps.add(one);
     });
   } finally {
     // If there are several objects, only those with problems are of interest.
@@ -177,9 +192,12 @@ async function explainNamed(
     const groups = [...groupBy(shown, ({ subject }) => subject?.namespace).values()]
       .flatMap((found) => mergeSimilarAnswers(found))
       .map((one) => (flags.allNamespaces ? withOwnNamespace(one) : one));
-    if (view) session.io.out(groups.map((one) => explanationText(one, view)).join("\n"));
+    if (view)
+      session.io.out(
+        gapsText([...gaps]) + groups.map((one) => explanationText(one, view)).join("\n"),
+      );
   }
-  return { answers, notes: [...unseen].map((one) => `Cannot read ${one}`) };
+  return { answers, gaps: [...gaps], notes: [...unseen].map((one) => `Cannot read ${one}`) };
 }
 
 async function explainUrl(
@@ -190,7 +208,7 @@ async function explainUrl(
   if (others.length > 0) throw new CommandError("a URL cannot be combined with other arguments");
   const answer = await new Inquiry(session).whyUrl(parseUrlArgument(word, session.namespace));
   if (view) session.io.out(explanationText(answer, view));
-  return { answers: [answer], notes: [] };
+  return { answers: [answer], gaps: [], notes: [] };
 }
 
 async function namedObjects(
@@ -205,23 +223,6 @@ async function namedObjects(
     const word = await resolveWorkloadName(error, words, session);
     return chooseObjects(session, { ...choice, words: [word] });
   }
-}
-
-/** Summary of the healthy objects, printed after the problems. */
-function healthySummary(answers: readonly Answer[], view: ExplanationView): string {
-  if (answers.length === 0) return "No objects found.\n";
-  const healthy = answers.filter(({ isWell }) => isWell);
-  const count = healthy.length;
-  if (answers.length === 1 || count === 0) return "";
-  const blocks = findDoubts(healthy).map((one) => explanationText(withOwnNamespace(one), view));
-  const doubts = blocks.length === 0 ? "" : `This may be intended:\n${blocks.join("")}\n`;
-  const limits = `Not examined: ${NOT_EXAMINED}.\nTo search the logs of a workload, ask about it.\n`;
-  if (count < answers.length)
-    return `\n${doubts}${count === 1 ? "1 more is" : `${count} more are`} healthy.\n${limits}`;
-  const verdict = doubts
-    ? `No certain problem in ${count} objects.`
-    : `All ${count} objects are healthy.`;
-  return `${doubts}${verdict}\n${limits}`;
 }
 
 function formatValue(value: unknown, format: OutputFormat): string {

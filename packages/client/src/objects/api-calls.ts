@@ -271,7 +271,7 @@ export class ApiCalls {
   async json(request: RestRequest, shorten?: (text: string) => string): Promise<unknown> {
     const { take, mapResponse = (response) => response } = this.#options;
     if (take && request.method !== "GET") return take(request);
-    const text = await readAnswer(await this.send(request), request);
+    const text = await readAnswer(await this.send({ ...request, acceptsGzip: true }), request);
     return mapResponse(parseAnswer(shorten?.(text) ?? text, request));
   }
 

@@ -5,6 +5,7 @@ import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import type { Duplex } from "node:stream";
+import { gzipSync } from "node:zlib";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
@@ -57,6 +58,54 @@ it("a read is retried if its idle connection was closed", async () => {
     expect(await connection.json({ method: "GET", path: "/" })).toEqual({});
   }
   expect(asked).toEqual(["GET", "GET", "GET"]);
+});
+
+describe("a busy server", () => {
+  /** Refuses the first requests, and compresses each response if the client accepts that. */
+  async function connectToBusy(refusals: number, retryAfter?: string): Promise<RestConnection> {
+    const server = createServer((request, response) => {
+      const isRefused = asked.push(request.method ?? "") <= refusals;
+      const isPacked = request.headers["accept-encoding"] === "gzip";
+      const body = isRefused ? "busy" : JSON.stringify({ isPacked });
+      if (isPacked) response.setHeader("content-encoding", "gzip");
+      if (isRefused && retryAfter) response.setHeader("retry-after", retryAfter);
+      response.writeHead(isRefused ? 429 : 200).end(isPacked ? gzipSync(body) : body);
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo; // A TCP server has such an address.
+    const busy = new RestConnection({ ...config, server: `http://127.0.0.1:${port}` });
+    onTestFinished(() => {
+      busy.close();
+      server.close();
+    });
+    return busy;
+  }
+
+  it.each(["GET", "POST"] as const)("gets a %s again, and may answer with gzip", async (method) => {
+    const busy = await connectToBusy(10, "0");
+    expect(await busy.json({ method, path: "/" })).toEqual({ isPacked: true });
+  });
+
+  it.each([
+    ["after ten retries", "/", "0", 11],
+    ["without Retry-After", "/", undefined, 1],
+    ["if it asks for a long wait", "/", "61", 1],
+    ["for an eviction", "/api/v1/namespaces/a/pods/b/eviction", "0", 1],
+  ])("causes an error %s", async (_, path, retryAfter, requests) => {
+    const busy = await connectToBusy(99, retryAfter);
+    const refusal = { code: 429, message: "busy" };
+    await expect(busy.json({ method: "POST", path })).rejects.toMatchObject(refusal);
+    expect(asked).toHaveLength(requests);
+  });
+
+  it("is not awaited after an abort", async () => {
+    const busy = await connectToBusy(1, "60");
+    const stop = new AbortController();
+    const answer = busy.json({ method: "GET", path: "/", signal: stop.signal });
+    await expect.poll(() => asked).toHaveLength(1);
+    stop.abort(new Error("stopped"));
+    await expect(answer).rejects.toThrow("stopped");
+  });
 });
 
 it("a write is not sent twice", async () => {

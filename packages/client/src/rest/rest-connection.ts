@@ -12,11 +12,12 @@ import {
 } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import { type Duplex, pipeline, type Readable } from "node:stream";
+import { createGunzip } from "node:zlib";
 import { ApiError } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText, hasCode, untilAborted } from "@sagong/base";
-import { readStream } from "@sagong/base/real";
+import { anySignal, delay, errorText, hasCode, untilAborted } from "@sagong/base";
+import { readStream, realClock } from "@sagong/base/real";
 import type { WebSocket } from "ws";
 import type { ServingKeyPair } from "../current-certificate.js";
 import { waitForUpgrade } from "../streaming/upgrade-response.js";
@@ -42,6 +43,8 @@ export interface RestRequest {
   readonly bodyStream?: Readable | undefined;
   readonly contentType?: string;
   readonly accept?: string;
+  /** Whether the server may compress the response. Only `readAnswer()` unpacks it. */
+  readonly acceptsGzip?: boolean;
   readonly signal?: AbortSignal | undefined;
   /** Called with each warning in the response. */
   readonly onWarning?: ((text: string) => void) | undefined;
@@ -79,6 +82,10 @@ type Headers = Record<string, string | string[]>;
 const MAX_UNANSWERED_PINGS = 3;
 /** Maximum size of a response. Clients read larger lists in pages with limit and continue. */
 const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
+/** The limit of client-go. */
+const MAX_RETRIES = 10;
+/** A longer wait would look like a hang, so the caller gets the refusal. */
+const MAX_RETRY_AFTER_SECONDS = 60;
 
 export class RestConnection {
   #config: Kubeconfig;
@@ -103,15 +110,15 @@ export class RestConnection {
 
   /** Resolves with the parsed JSON response. Rejects with `ApiError` or `ConnectionError`. */
   async json(request: RestRequest): Promise<unknown> {
-    const text = await readAnswer(await this.stream(request), request);
+    const text = await readAnswer(await this.stream({ ...request, acceptsGzip: true }), request);
     if (text === "") return undefined;
     return parseAnswer(text, request);
   }
 
-  /** Resolves with the response body as a stream, after a successful status. */
+  /** Resolves with the response body as a stream, after a successful status. Waits for a busy server. */
   async stream(request: RestRequest): Promise<IncomingMessage> {
     const credential = this.#plugin && (await this.#signIn(this.#plugin, request.signal));
-    const response = await this.#send(request);
+    const response = await this.#sendUntilAdmitted(request);
     const status = response.statusCode ?? 0;
     if (status < 200 || status >= 300) throw await this.#readError(response, credential);
     for (const text of warningsOf(response.headers["warning"])) request.onWarning?.(text);
@@ -209,9 +216,8 @@ export class RestConnection {
 
   async #readError(response: IncomingMessage, sent: ExecCredential | undefined): Promise<ApiError> {
     if (response.statusCode === 401) this.#plugin?.forget(sent);
-    const chunks: Buffer[] = [];
-    for await (const chunk of response) chunks.push(chunk);
-    return errorOf(response.statusCode ?? 0, Buffer.concat(chunks).toString("utf8"));
+    const body = await readStream(unpack(response), MAX_ANSWER_BYTES);
+    return errorOf(response.statusCode ?? 0, body.toString("utf8"));
   }
 
   #unreachableError(cause: unknown): ConnectionError {
@@ -219,6 +225,17 @@ export class RestConnection {
     return new ConnectionError(`Cannot reach the API server at ${this.#config.server}: ${why}`, {
       cause,
     });
+  }
+
+  async #sendUntilAdmitted(request: RestRequest): Promise<IncomingMessage> {
+    for (let retries = 0; ; retries++) {
+      const response = await this.#send(request);
+      const waitMs = retries < MAX_RETRIES ? retryDelayMs(request, response) : undefined;
+      if (waitMs === undefined) return response;
+      response.resume();
+      const signal = anySignal([this.#closing.signal, ...(request.signal ? [request.signal] : [])]);
+      await delay(realClock(), waitMs, signal);
+    }
   }
 
   async #send(request: RestRequest, isRepeated = false): Promise<IncomingMessage> {
@@ -255,6 +272,7 @@ export class RestConnection {
     return {
       accept: request.accept ?? "application/json",
       "user-agent": "sagong",
+      ...(request.acceptsGzip ? { "accept-encoding": "gzip" } : {}),
       ...(body === undefined
         ? {}
         : {
@@ -271,7 +289,26 @@ export class RestConnection {
 export async function readAnswer(body: IncomingMessage, { path }: RestRequest): Promise<string> {
   const tooLarge = (): Error =>
     new ConnectionError(`Cannot read ${path}: the answer is over ${MAX_ANSWER_BYTES} bytes`);
-  return (await readStream(body, MAX_ANSWER_BYTES, tooLarge)).toString("utf8");
+  return (await readStream(unpack(body), MAX_ANSWER_BYTES, tooLarge)).toString("utf8");
+}
+
+function unpack(body: IncomingMessage): Readable {
+  if (body.headers["content-encoding"] !== "gzip") return body;
+  // If the pipeline fails, its reader gets the error.
+  return pipeline(body, createGunzip(), () => {});
+}
+
+/** The wait that a busy server asks for. Undefined if the request must not be repeated. */
+function retryDelayMs(
+  { path, bodyStream }: RestRequest,
+  { statusCode, headers }: IncomingMessage,
+): number | undefined {
+  // A disruption budget refuses an eviction with the same status. A drain has its own deadline.
+  if (statusCode !== 429 || bodyStream || /\/pods\/[^/]+\/eviction(?:\?|$)/.test(path))
+    return undefined;
+  const seconds = headers["retry-after"] ?? "";
+  const isShort = /^\d+$/.test(seconds) && Number(seconds) <= MAX_RETRY_AFTER_SECONDS;
+  return isShort ? Number(seconds) * 1_000 : undefined;
 }
 
 export function parseAnswer(text: string, { path }: RestRequest): unknown {

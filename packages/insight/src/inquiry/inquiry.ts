@@ -155,7 +155,8 @@ export async function readReply(session: ObjectSession, question: Question): Pro
     // The server keeps no history for leases.
     const isGone = isApiError(error, "NotFound") || isApiError(error, "Expired");
     if (question.kind === "object" && isGone) return { kind: "objects", items: [] };
-    if (isApiError(error, "Forbidden")) return { kind: "refused", why: errorText(error) };
+    const isBusy = isApiError(error) && error.code === 429;
+    if (isBusy || isApiError(error, "Forbidden")) return { kind: "refused", why: errorText(error) };
     if (question.kind === "changes") return { kind: "changes", changes: [] };
     if (question.kind === "edits") return { kind: "edits", edits: [] };
     // The node does not exist, runs another kubelet, or cannot report listeners.

@@ -12,13 +12,13 @@ const TIMEOUT_MS = 15_000;
 /** Never rejects: a log that cannot be read must not hide the rest of an answer. */
 export async function readErrors(
   { calls, clock }: Pick<ObjectSession, "calls" | "clock">,
-  { namespace, pod, isWhole, ...options }: LogSearch,
+  { namespace, pod, isWhole, keepsAll, ...options }: LogSearch,
 ): Promise<Reply> {
   const path = resourcePath(PODS, { namespace, name: pod, subresource: "log" });
   const query = queryText({ ...options, timestamps: true });
   const timeout = new AbortController();
   const timer = clock.schedule(TIMEOUT_MS, () => timeout.abort());
-  const tally = new ErrorTally();
+  const tally = new ErrorTally(keepsAll);
   const reply = (gap?: string): Reply => ({ kind: "errors", errors: tally.errors, gap });
   let lines = 0;
   let bytes = 0;

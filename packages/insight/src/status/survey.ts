@@ -15,6 +15,8 @@ export interface SurveyQuery {
   readonly maxPods?: number | undefined;
   /** Whether a missing or forbidden namespace is an error, and not an empty survey. */
   readonly isStrict?: boolean;
+  /** Whether ready workloads get a note about a recent change and their log. */
+  readonly notesChanges?: boolean;
   /** Called between the steps of a survey with more than `maxPods` pods. An error ends the survey. */
   readonly checkWanted?: (() => void) | undefined;
 }
@@ -46,7 +48,7 @@ export async function surveyCluster(session: InquirySession, query: SurveyQuery)
       : [],
     readReleases(session, namespace),
     isComplete
-      ? new Inquiry(session).explainAll(namespace)
+      ? new Inquiry(session, { searchesLogs: query.notesChanges ?? false }).explainAll(namespace)
       : // Loaded on demand, because it needs the rules of all kinds.
         import("./partial-survey.js").then(({ explainUnhealthy }) =>
           explainUnhealthy(session, { namespace, pods, checkWanted }),

@@ -17,6 +17,8 @@ const MAX_AFFECTED = 10;
 export interface ExplanationView {
   /** Whether to show for each node if a pending pod fits. */
   readonly nodes: boolean;
+  /** Whether the things that were not checked come before the answer. Default: after it. */
+  readonly gapsFirst?: boolean;
   /** Default: no colours. */
   readonly style?: Style;
   /** Rewrites each line, except quoted logs and events. */
@@ -43,7 +45,7 @@ export function withOwnNamespace(answer: Answer): Answer {
 function blockText(
   answer: Answer,
   { affected, help }: Pick<Incident, "affected" | "help">,
-  { nodes, env = {}, style = PLAIN, rewrite = (line) => line }: ExplanationView,
+  { nodes, gapsFirst = false, env = {}, style = PLAIN, rewrite = (line) => line }: ExplanationView,
 ): string {
   const fits = nodes ? findNodeFits(answer) : undefined;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
@@ -52,7 +54,9 @@ function blockText(
       : [style.strong(title), ...lines.map((one) => INDENT + rewrite(escapeLine(one)))];
   const effects = affected.slice(0, MAX_AFFECTED).map(withOwnNamespace);
   const hidden = affected.length - effects.length;
+  const gaps = section("Not checked:", (answer.unchecked ?? []).map(style.dim));
   return [
+    ...(gapsFirst ? gaps : []),
     ...linesOf(answer, "", style, rewrite),
     // The advice for a problem names the manager.
     ...section("Managed by:", answer.isWell && answer.manager ? [managerText(answer.manager)] : []),
@@ -65,7 +69,7 @@ function blockText(
       "What helps:",
       help.map((one) => styleCommand(rewriteCommandHints(one, env), style)),
     ),
-    ...section("Not checked:", (answer.unchecked ?? []).map(style.dim)),
+    ...(gapsFirst ? [] : gaps),
     "",
   ].join("\n");
 }

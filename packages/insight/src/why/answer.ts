@@ -21,6 +21,8 @@ export interface Answer {
   readonly isIntended?: boolean;
   /** Whether this remark may point to a problem, such as an address without a service. */
   readonly isDoubt?: boolean;
+  /** Time of the change, if this remark only tells the latest change of ready pods. */
+  readonly changedAtMs?: number;
   /** Rest of a sentence that begins with the object, for example `is waiting for a node`. */
   readonly text: string;
   /**

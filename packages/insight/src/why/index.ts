@@ -13,4 +13,4 @@ export { parsePortHolder } from "./pods/port-help.js";
 export { mergeSimilarAnswers } from "./similar-answers.js";
 export type { UrlQuestion } from "./explain-url.js";
 export { type Manager, managerOf, managerText } from "./owners/manager-of.js";
-export { findDoubts, NOT_EXAMINED } from "./remarks.js";
+export { findDoubts, findNotes, NOT_EXAMINED } from "./remarks.js";

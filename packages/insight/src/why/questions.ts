@@ -119,6 +119,8 @@ export interface LogSearch extends Omit<ContainerLog, "runs"> {
   readonly limitBytes: number;
   /** Whether the lines before the tail count as unchecked. */
   readonly isWhole?: boolean;
+  /** Whether all kinds of lines are collected, and not only errors. */
+  readonly keepsAll?: boolean;
 }
 
 /** Reply to a question. `refused`: the server denies access or does not have this kind. */
@@ -176,8 +178,8 @@ export function questionKey(question: Question): string {
       return `log of ${namespace}/${pod}/${container}: ${runs.join(", ")}`;
     }
     case "errors": {
-      const { namespace, pod, container, tailLines } = question.of;
-      return `last ${tailLines} log lines of ${namespace}/${pod}/${container}`;
+      const { namespace, pod, container, tailLines, keepsAll } = question.of;
+      return `${keepsAll ? "kinds of the " : ""}last ${tailLines} log lines of ${namespace}/${pod}/${container}`;
     }
     case "listeners":
       return `ports of ${question.of.namespace}/${question.of.pod}`;

@@ -269,15 +269,15 @@ it.each([
 
 it.each([
   [{}, "", []],
-  [{ args: ["run"] }, ".args", []],
-  [{ command: ["run"] }, ".command", []],
+  [{ args: ["app", "serve"] }, ".args", []],
+  [{ command: ["app", "serve"] }, ".command", []],
   [
     { startupProbe: {} },
     ".startupProbe",
     [event("p", "Killing", "Container main failed startup probe")],
   ],
 ])("blames only a field that the container %j has", (container, field, events) => {
-  expect(ask(PODS, [podWith(container, CRASHING), ...events]).field).toBe(
-    `spec.containers[0]${field}`,
-  );
+  expect(
+    ask(PODS, [podWith(container, CRASHING), ...events], { log: ["unknown command serve"] }).field,
+  ).toBe(`spec.containers[0]${field}`);
 });

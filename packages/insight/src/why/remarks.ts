@@ -30,6 +30,14 @@ export function findDoubts(answers: readonly Answer[]): readonly Answer[] {
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }
 
+/** The remarks about recent changes of ready pods. The latest change comes first. */
+export function findNotes(answers: readonly Answer[]): readonly Answer[] {
+  const all = answers.flatMap(({ causes = [] }) =>
+    causes.filter((one) => one.changedAtMs !== undefined),
+  );
+  return all.toSorted((a, b) => (b.changedAtMs ?? 0) - (a.changedAtMs ?? 0));
+}
+
 /** The things that an answer about several objects never covers. */
 export const NOT_EXAMINED =
   "the responses and most logs of ready pods, addresses in secrets and files, and objects that seem unused";

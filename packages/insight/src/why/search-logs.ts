@@ -21,8 +21,11 @@ import type { Facts } from "./facts.js";
 import { agoText } from "./moment-text.js";
 import { matchedPods } from "./services/service-pods.js";
 import { subjectOf } from "./subjects.js";
-import { podsOf } from "./workloads/owned-pods.js";
-import type { LoggedError } from "./logs/error-tally.js";
+import { explainPodProblems, podsOf } from "./workloads/owned-pods.js";
+import { countedLineText, type LoggedError } from "./logs/error-tally.js";
+import { noteLatestChange } from "./pods/since-change.js";
+import { explainLoggedTargets } from "./pods/links/explain-targets.js";
+import { asDoubt } from "./remarks.js";
 
 const MAX_CONTAINERS = 4;
 /** The containers share these two limits. */
@@ -36,8 +39,13 @@ export function withLoggedErrors(
   { resource, object }: { readonly resource: Resource; readonly object: Stored },
 ): Answer {
   if (!facts.searchesLogs) return answer;
+  // In a survey, the workload behind a service has the note.
+  if (facts.isSurvey && resource.kind === SERVICES.kind) return answer;
+  const pods = podsBehind(facts, resource, object);
+  const notes = answer.isWell ? noteLatestChange(facts, pods) : [];
+  if (facts.isSurvey) return withCauses(answer, notes);
   // The answer about a crash has its log already.
-  const running = podsBehind(facts, resource, object).flatMap((pod) =>
+  const running = pods.flatMap((pod) =>
     (pod.status?.containerStatuses ?? [])
       .filter(({ state, restartCount }) => state?.running && (answer.isWell || restartCount === 0))
       .map(({ name, ready }) => ({ pod, container: name, ready })),
@@ -53,7 +61,7 @@ export function withLoggedErrors(
     const errors = facts.errors({ namespace, pod: name, container, ...share, isWhole: true });
     return errors.length === 0 ? [] : describeErrors(facts, { pod, container }, errors);
   });
-  return withCauses(answer, remarks);
+  return withCauses(answer, [...notes, ...remarks]);
 }
 
 function podsBehind(facts: Facts, resource: Resource, object: Stored): readonly Stored<Pod>[] {
@@ -77,10 +85,16 @@ function describeErrors(
   const agoMs = facts.nowMs - (errors.at(-1)?.atMs ?? Number.NaN);
   const when = Number.isNaN(agoMs) ? "" : `, last ${agoText(Math.max(0, agoMs))}`;
   const text = `has logged errors in its container ${container}${when}`;
+  const targets = explainLoggedTargets(facts, pod, {
+    evidence: errors.map(({ line }) => line),
+    chain: [pod.metadata.uid],
+    explainPods: explainPodProblems,
+  });
   return {
     ...healthyAnswer(nameOf("pod", pod), text),
+    ...(targets.length > 0 && { causes: targets.map(asDoubt) }),
     isDoubt: true,
-    evidence: shown.map(({ line, count }) => (count > 1 ? `${line} (${count} times)` : line)),
+    evidence: shown.map(countedLineText),
     subject: subjectOf(PODS, pod.metadata),
   };
 }

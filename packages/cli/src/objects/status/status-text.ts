@@ -77,7 +77,7 @@ function headline(report: StatusReport, { style }: StatusView): string {
   const words = {
     failing: formatCount(incidents.length, "incident"),
     progressing: `${formatCount(progressing.length, "object")} on the way`,
-    healthy: `No problem in ${formatCount(checked, "object")}`,
+    healthy: `${report.unchecked.length > 0 ? "Partly checked: no" : "No"} problem in ${formatCount(checked, "object")}`,
   }[state];
   const facts = [
     server,

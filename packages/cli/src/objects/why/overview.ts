@@ -13,7 +13,7 @@ export async function readOverview(
   session: InquirySession,
   { namespace, selector }: { readonly namespace?: string; readonly selector?: string },
 ): Promise<Overview> {
-  const survey = await surveyCluster(session, { namespace, isStrict: true });
+  const survey = await surveyCluster(session, { namespace, isStrict: true, notesChanges: true });
   if (selector === undefined) return survey;
   const selected = new Set<string>();
   for (const type of new Set(survey.answers.flatMap(({ subject }) => subject?.type ?? []))) {

@@ -1,7 +1,7 @@
 /** Explains admission webhooks and API services whose servers do not answer. Pure. */
 import { NAMESPACES, type Resource, SERVICES, type Stored } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
-import type { Service } from "@sagong/api/gen/core-v1";
+import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import { formatCount } from "@sagong/base";
 import {
@@ -84,6 +84,50 @@ export function explainWebhookError(
   return undefined;
 }
 
+const TIMEOUT = /deadline exceeded|timeout|timed out|time allotted/i;
+const DEFAULT_TIMEOUT_SECONDS = 10;
+/** Webhooks that may wait this long can use up the time of a request. */
+const REQUEST_SECONDS = 30;
+
+/** A timeout names no webhook if their failures are ignored. Names those that the pod must pass. */
+export function explainSlowWebhooks(
+  facts: Facts,
+  message: string,
+  pod: ObjectMeta,
+): readonly Answer[] {
+  if (!TIMEOUT.test(message)) return [];
+  const called = WEBHOOK_CONFIGURATIONS.flatMap((resource) =>
+    (facts.list(resource) ?? []).flatMap((object) =>
+      (object.webhooks ?? []).flatMap((webhook, index) => {
+        const seconds = webhook.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
+        const isIgnored = webhook.failurePolicy === "Ignore";
+        const about = nameOf(resource.kind.toLowerCase(), object);
+        return isIgnored && checksPods(facts, webhook, pod)
+          ? { about, webhook, index, seconds }
+          : [];
+      }),
+    ),
+  );
+  // Mutating webhooks are called one after the other, and validating ones all at once.
+  const waits = (kind: string): readonly number[] =>
+    called.filter(({ about }) => about.startsWith(kind)).map(({ seconds }) => seconds);
+  const total = waits("mutating").reduce(
+    (sum, one) => sum + one,
+    Math.max(0, ...waits("validating")),
+  );
+  return called.map(({ about, webhook, index, seconds }) =>
+    problemAnswer(
+      about,
+      `may delay each new pod by ${seconds}s with its webhook ${webhook.name}, whose failures are ignored; such webhooks may take ${total}s in all`,
+      {
+        field: `webhooks[${index}].timeoutSeconds`,
+        help: ["repair or remove the webhooks that do not answer, or lower their timeoutSeconds"],
+        ...(total < REQUEST_SECONDS && { isGuess: true }),
+      },
+    ),
+  );
+}
+
 function explainWebhook(
   facts: Facts,
   { resource, object, index }: LocatedConfiguration & { readonly index: number },
@@ -106,7 +150,8 @@ function explainWebhook(
     { op: "replace", path: `/webhooks/${index}/failurePolicy`, value: "Ignore" },
   ]);
   const suspend = `to let requests pass unchecked for now: kubectl patch ${about} --type=json -p '${patch}'`;
-  if (!service || matchedPods(facts, service).length > 0 || !checksOwnPods(facts, webhook, service))
+  const own = { namespace: target.namespace, labels: service?.spec?.selector };
+  if (!service || matchedPods(facts, service).length > 0 || !checksPods(facts, webhook, own))
     return { ...answer, help: [...(answer.help ?? []), suspend] };
   const text = `blocks its own pods: its webhook ${webhook.name} must approve each new pod, but service/${target.name} has no pod that could answer`;
   const help = [
@@ -116,17 +161,22 @@ function explainWebhook(
   return problemAnswer(about, text, { field: `webhooks[${index}].namespaceSelector`, help });
 }
 
-function checksOwnPods(facts: Facts, webhook: Webhook, { metadata, spec }: Service): boolean {
+/** Whether a webhook is called for new pods with these labels. Ignores its `matchConditions`. */
+function checksPods(
+  facts: Facts,
+  webhook: Webhook,
+  { namespace: name = "", labels }: ObjectMeta,
+): boolean {
   const has = (list: readonly string[] | undefined, ...wanted: readonly string[]): boolean =>
     list?.some((one) => one === "*" || wanted.includes(one)) ?? false;
-  const namespace = facts.get(NAMESPACES, { name: metadata.namespace ?? "" });
+  const namespace = facts.get(NAMESPACES, { name });
   return (
     (webhook.rules ?? []).some(
       ({ operations, apiGroups, resources }) =>
         has(operations, "CREATE") && has(apiGroups, "") && has(resources, "pods", "*/*"),
     ) &&
     matchesLabels(webhook.namespaceSelector ?? {}, namespace?.metadata.labels) &&
-    matchesLabels(webhook.objectSelector ?? {}, spec?.selector)
+    matchesLabels(webhook.objectSelector ?? {}, labels)
   );
 }
 

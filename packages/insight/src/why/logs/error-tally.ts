@@ -6,6 +6,8 @@ export interface LoggedError {
   readonly count: number;
   /** Time of the last such line. NaN if the log has no timestamps. */
   readonly atMs: number;
+  /** Time of the first such line. Only a tally of all lines has it. */
+  readonly firstMs?: number;
 }
 
 const MAX_ERRORS = 200;
@@ -23,29 +25,57 @@ const WORDS =
 export const LOOKUP_FAILURE: RegExp =
   /no such host|lookup \S+ on |ENOTFOUND|EAI_AGAIN|unknown ?host|(?:not|n't|unable to) resolve|bad address|name resol(?:ution|ver error)|service not known|NXDOMAIN|no servers could be reached/i;
 
+/** A number that may be an HTTP status, and is no part of a time, an address or a path. */
+const STATUS = /(?<=^|[\s="]|":)([1-5])\d\d(?=$|[\s,"}])(?! ?(?:[mµn]?s|bytes)\b)/;
+
+export function isErrorLine(line: string): boolean {
+  return LEVEL.test(line) || WORDS.test(line) || LOOKUP_FAILURE.test(line);
+}
+
+/** Lines are of one kind if they differ only in words with digits. The class of a status counts. */
+function kindOf(line: string): string {
+  const words = line.split(/[^\p{L}\d]+/u).filter((word) => !/\d/.test(word));
+  return `${STATUS.exec(line)?.[1] ?? ""} ${words.join(" ")}`;
+}
+
 export class ErrorTally {
-  readonly #errors = new Map<string, { line: string; count: number; time: string }>();
+  readonly #errors = new Map<
+    string,
+    { line: string; count: number; time: string; first: string }
+  >();
+  readonly #keepsAll: boolean;
+
+  /** With `keepsAll`, every kind of line counts and none is forgotten, so the log must be short. */
+  constructor(keepsAll = false) {
+    this.#keepsAll = keepsAll;
+  }
 
   /** The latest error comes last. */
   get errors(): readonly LoggedError[] {
-    return [...this.#errors.values()].map(({ line, count, time }) => ({
+    return [...this.#errors.values()].map(({ line, count, time, first }) => ({
       line,
       count,
       atMs: Date.parse(time.trim()),
+      ...(this.#keepsAll && { firstMs: Date.parse(first.trim()) }),
     }));
   }
 
   add(text: string): void {
     const [time = ""] = TIMESTAMP.exec(text) ?? [];
     const line = text.slice(time.length, time.length + MAX_LINE_LENGTH);
-    if (!LEVEL.test(line) && !WORDS.test(line) && !LOOKUP_FAILURE.test(line)) return;
-    const key = line.slice(0, KEY_LENGTH).replaceAll(/[a-f\d]{4,}|\d+/g, "");
-    const count = (this.#errors.get(key)?.count ?? 0) + 1;
+    if (this.#keepsAll ? line.trim() === "" : !isErrorLine(line)) return;
+    const start = line.slice(0, KEY_LENGTH);
+    const key = this.#keepsAll ? kindOf(start) : start.replaceAll(/[a-f\d]{4,}|\d+/g, "");
+    const { count = 0, first = time } = this.#errors.get(key) ?? {};
     this.#errors.delete(key);
-    this.#errors.set(key, { line, count, time });
-    if (this.#errors.size > MAX_ERRORS) {
+    this.#errors.set(key, { line, count: count + 1, time, first });
+    if (!this.#keepsAll && this.#errors.size > MAX_ERRORS) {
       const [oldest = ""] = this.#errors.keys();
       this.#errors.delete(oldest);
     }
   }
+}
+
+export function countedLineText({ line, count }: LoggedError): string {
+  return count > 1 ? `${line} (${count} times)` : line;
 }

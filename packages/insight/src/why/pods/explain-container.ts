@@ -39,6 +39,7 @@ import {
   timeOf,
 } from "./container-events.js";
 import { explainEarlyProbe } from "./early-probe.js";
+import { decidingLines } from "../logs/deciding-lines.js";
 import { explainHealth } from "./explain-health.js";
 import { runsToCompletion } from "./explain-lingering.js";
 import { explainSentImage } from "./explain-sent-image.js";
@@ -254,7 +255,7 @@ function explainCrash(
   const said = [
     ...new Set([
       ...errorCauseLines((last.message ?? "").trimEnd().split("\n")),
-      ...errorCauseLines(lines),
+      ...decidingLines(lines),
     ]),
   ];
   const why =
@@ -274,7 +275,7 @@ function explainCrash(
     nameOf("pod", pod),
     `${crashVerdict(placed, killed === undefined && last.exitCode !== 0)}: ${containerDisplayName(placed)} ${why}${again}`,
     {
-      field: killed === undefined ? exitField(last, placed) : `${place}.${probe}Probe`,
+      field: killed === undefined ? exitField(last, placed, said) : `${place}.${probe}Probe`,
       exitCode: last.exitCode,
       evidence,
       // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
@@ -342,8 +343,19 @@ function exitText(
   return `ended with exit code ${exitCode}`;
 }
 
-function exitField({ reason }: ContainerStateTerminated, placed: LocatedContainer): string {
-  return reason === "OOMKilled" ? `${placed.place}.resources.limits.memory` : commandField(placed);
+/** Blames the command only if the exit code points to it, or if the log quotes one of its arguments. */
+function exitField(
+  last: ContainerStateTerminated,
+  placed: LocatedContainer,
+  said: readonly string[],
+): string {
+  if (last.reason === "OOMKilled") return `${placed.place}.resources.limits.memory`;
+  const { command = [], args = [] } = placed.container;
+  const isQuoted = [...command.slice(1), ...args]
+    .map((word) => word.replace(/^-+([^=]*).*/s, "$1"))
+    .some((word) => word.length > 3 && said.some((line) => line.includes(word)));
+  const isAtFault = isQuoted || last.exitCode === 0 || exitSymptom(last) === "start";
+  return isAtFault ? commandField(placed) : placed.place;
 }
 
 /** No single field is at fault if the container runs the command of its image. */

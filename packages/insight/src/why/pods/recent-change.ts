@@ -27,7 +27,14 @@ import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import { groupBy, isRecord } from "@sagong/base";
 import type { ObjectReference } from "../../references/object-reference.js";
 import { referencesOf } from "../../references/references-of.js";
-import { type Answer, formatList, nameOf, problemAnswer, withNamespace } from "../answer.js";
+import {
+  type Answer,
+  formatList,
+  healthyAnswer,
+  nameOf,
+  problemAnswer,
+  withNamespace,
+} from "../answer.js";
 import { revertAdvice } from "../changes/revert-advice.js";
 import { knownChanges } from "../changes/traced-changes.js";
 import type { Facts } from "../facts.js";
@@ -42,7 +49,7 @@ import { isComposeService, podTemplate, restartsOnChange } from "./pod-template.
  * Maximum age of a relevant change. An older change is unlikely to be the cause, because the
  * container has worked for a while since.
  */
-const RECENT_MS = 60 * 60 * 1_000;
+export const RECENT_MS: number = 60 * 60 * 1_000;
 /** A container's times are whole seconds, rounded down. */
 const SECOND_MS = 1_000;
 const MAX_FIELDS = 3;
@@ -211,6 +218,31 @@ export function rolloutChange(facts: Facts, deployment: Stored<Deployment>): Ans
   const effect = isByConfiguration ? `; ${RESTART_ON_CHANGE} then began the rollout` : "";
   const text = changeText(facts, change, agoText(facts.nowMs - change.ms)) + effect;
   return problemAnswer(about, text, { ...undoHelp(facts, suspect), isGuess: true });
+}
+
+/** The last hour's latest change of a pod's template, config maps or secrets, as a remark. */
+export function latestPodChange(
+  facts: Facts,
+  pod: Stored<Pod>,
+): { readonly remark: Answer; readonly atMs: number } | undefined {
+  const references = dataReferencesOf(pod).filter(
+    ({ resource, namespace, name }) => facts.get(resource, { namespace, name }) !== undefined,
+  );
+  // Without a history, the write that created an object looks like a change.
+  const isCreation = ({ resource, key, change }: SuspectedChange): boolean =>
+    change.source === "managedFields" &&
+    change.ms <= Date.parse(facts.get(resource, key)?.metadata.creationTimestamp ?? "") + SECOND_MS;
+  const suspect = [
+    ...suspectedReferenceChanges(facts, references, { failedMs: facts.nowMs }),
+    ...suspectedTemplateChanges(facts, pod, facts.nowMs),
+  ]
+    .filter((one) => facts.nowMs - one.change.ms < RECENT_MS && !isCreation(one))
+    .toSorted((a, b) => a.change.ms - b.change.ms)
+    .at(-1);
+  if (!suspect) return undefined;
+  const { about, change } = suspect;
+  const text = changeText(facts, change, agoText(facts.nowMs - change.ms));
+  return { remark: healthyAnswer(about, text), atMs: change.ms };
 }
 
 /** Maximum wait of the kubelet between two starts of a container. */

@@ -97,7 +97,7 @@ function reply(
 ): Reply {
   if (question.kind === "log") return { kind: "lines", lines: log };
   if (question.kind === "errors") {
-    const tally = new ErrorTally();
+    const tally = new ErrorTally(question.of.keepsAll);
     for (const line of log.slice(-question.of.tailLines)) tally.add(line);
     return { kind: "errors", errors: tally.errors };
   }

@@ -3,7 +3,7 @@ import { type KubeObject, LIMIT_RANGES, REPLICA_SETS, RESOURCE_QUOTAS } from "@s
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { quoteIfNeeded } from "@sagong/base";
 import { referencesOf } from "../../references/references-of.js";
-import { explainWebhookError } from "../access/explain-webhooks.js";
+import { explainSlowWebhooks, explainWebhookError } from "../access/explain-webhooks.js";
 import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { explainBrokenReferences } from "../broken-reference.js";
@@ -31,10 +31,13 @@ export function explainRefusedPods(
     explainQuotaError(facts, message, owner) ??
     explainPolicyError(facts, message, owner) ??
     explainBrokenReferences(facts, { about }, needed)[0];
+  const { labels } = (owner as ReplicaSet).spec?.template?.metadata ?? {};
+  const pod = { namespace: owner.metadata.namespace, labels };
+  const causes = cause ? [cause] : explainSlowWebhooks(facts, message, pod);
   return [
     problemAnswer(about, "cannot create its pods", {
       evidence: [message],
-      ...(cause && { causes: [cause] }),
+      ...(causes.length > 0 && { causes }),
       help: cause?.change && needed.length > 0 ? [] : refusalHelp(message, owner),
     }),
   ];

@@ -80,6 +80,19 @@ export function explainFailingTargets(
   ];
 }
 
+/** The services that a running pod's errors name, and that do not answer. */
+export function explainLoggedTargets(
+  facts: Facts,
+  pod: Stored<Pod>,
+  failure: PodFailure,
+): readonly Answer[] {
+  const said = failure.evidence.filter((line) => ABOUT_NETWORK.test(line));
+  if (said.length === 0) return [];
+  return targetsInLog(facts, pod, hostWordsOf(said.join("\n"))).flatMap(
+    (target) => explainSilentService(facts, pod, { target, failure }) ?? [],
+  );
+}
+
 /** The words of a text, and the first label of each. */
 function hostWordsOf(text: string): ReadonlySet<string> {
   return new Set(text.split(/[^\w.-]+/).flatMap((one) => [one, one.split(".")[0] ?? ""]));

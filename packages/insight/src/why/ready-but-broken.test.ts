@@ -1,0 +1,132 @@
+/** Faults that no status shows, and that only a change, a log or a timeout points to. */
+import { DEPLOYMENTS, EVENTS, PODS, type Stored } from "@sagong/api";
+import { changedFields } from "@sagong/api/patch";
+import { describe, expect, it } from "vitest";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
+import { explanationText } from "../text/explanation-text.js";
+import { explain } from "./explain.js";
+import { explainAll } from "./explain-all.js";
+import { decidingLines } from "./logs/deciding-lines.js";
+import { findDoubts, findNotes } from "./remarks.js";
+import { CRASHING, object, READY } from "./testing/given-objects.js";
+import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.js";
+import { judgeCluster } from "./testing/why-of.js";
+
+const RUNNING = {
+  ...READY,
+  containerStatuses: [{ name: "main", ready: true, restartCount: 0, state: { running: {} } }],
+};
+const APP = workload("app", {}).map((one) =>
+  one.kind === "Pod" ? { ...one, status: RUNNING } : one,
+);
+
+function ask(changes: ShopChanges) {
+  const { objects = APP } = changes;
+  const [first] = objects;
+  const resource = first?.kind === "Pod" ? PODS : DEPLOYMENTS;
+  const cluster = shop({ objects, searchesLogs: true, ...changes });
+  const answer = judgeCluster(cluster, (facts) => explain(facts, resource, first as Stored)); // Tests give the fields that matter.
+  return { answer, text: explanationText(answer, { nodes: false, gapsFirst: true }) };
+}
+
+const at = (minute: number, line: string) => `2026-01-01T00:0${minute}:00Z ${line}`;
+
+describe("ready pods after a change", () => {
+  const withEnv = (...values: readonly string[]) => {
+    const env = values.map((value) => ({ name: "MODE", value }));
+    return { spec: { template: { spec: { containers: [{ name: "main", env }] } } } };
+  };
+  const changeTo = (...values: readonly string[]) => ({
+    app: [pastChange({ fields: changedFields(withEnv("live"), withEnv(...values)) })],
+  });
+  const log = [
+    at(1, "GET /cart/17 200 503 ms"),
+    at(6, "GET /cart/a9 204 12 ms"),
+    at(7, "GET /cart/18 503 1 ms"),
+    at(8, "GET /cart/19 503 2 ms"),
+  ];
+
+  it.each([
+    ["removed", [], "MODE"],
+    ["hidden by a second one", ["live", "off"], "off"],
+  ])("show a variable that is %s, and only the new kind of line", (_, values, word) => {
+    const { answer, text } = ask({ changes: changeTo(...values), log });
+    expect(answer.isWell).toBe(true);
+    expect(text).toMatch(new RegExp(`was changed 5m ago by ann: .*${word}`));
+    expect(findNotes([answer])[0]?.causes?.[0]?.evidence).toEqual([
+      "GET /cart/19 503 2 ms (2 times)",
+    ]);
+  });
+
+  it("say so if the log begins after the change", () => {
+    const { text } = ask({ changes: changeTo(), log: log.slice(2) });
+    expect(text).toContain("with no earlier lines to compare");
+  });
+
+  it("get a note in a survey, which is neither a problem nor a doubt", () => {
+    const cluster = shop({ objects: APP, searchesLogs: true, changes: changeTo(), log });
+    const answers = judgeCluster(cluster, (facts) => explainAll(facts, "default"));
+    expect(findNotes(answers).map(({ about }) => about)).toEqual(["deployment/app"]);
+    expect([...findDoubts(answers), ...answers.filter(({ isWell }) => !isWell)]).toEqual([]);
+  });
+
+  it("get no note if the change is old", () => {
+    const app = changeTo().app.map((one) => ({ ...one, ms: one.ms - 3_600_000 }));
+    expect(findNotes([ask({ changes: { app }, log }).answer])).toEqual([]);
+  });
+});
+
+it("an answer begins with its gap", () => {
+  expect(ask({ forbidden: [PODS] }).text).toMatch(/^Not checked:\n {2}the pods/);
+});
+
+it.each([
+  ["stock", true],
+  ["db", false],
+])("a ready client's refused connection to %s leads to the service: %s", (name, isNamed) => {
+  const log = [at(9, `dial tcp ${name}:8080: connection refused`)];
+  const { answer, text } = ask({ objects: [...APP, service("stock", 8080)], log });
+  expect(answer.isWell).toBe(true);
+  expect(text.includes(`service/${name} selects`)).toBe(isNamed);
+});
+
+describe("a crash", () => {
+  const shutdown = ["shutting down", "draining", "closing pool", "workers stopped", "bye"];
+
+  it.each(["FATAL no licence", "the licence ran out"])("is quoted with %j", (line) => {
+    expect(decidingLines(["starting", line, ...shutdown])).toEqual([line]);
+  });
+
+  it.each([
+    ["no licence", "spec.containers[0]"],
+    ["unknown flag --colour", "spec.containers[0].command"],
+  ])("that logs %j points to %s", (line, field) => {
+    const containers = [{ name: "main", command: ["app", "--colour=red"] }];
+    const pod = object(PODS, "p", { spec: { nodeName: "a", containers }, status: CRASHING });
+    expect(ask({ objects: [pod], log: [line] }).answer.field).toBe(field);
+  });
+});
+
+it("a timeout of new pods names the ignored webhooks that they must pass", () => {
+  const hook = (name: string, resource = "pods") => ({
+    name,
+    failurePolicy: "Ignore",
+    rules: [{ operations: ["CREATE"], apiGroups: [""], resources: [resource] }],
+  });
+  const configurations = WEBHOOK_CONFIGURATIONS.filter(({ kind }) => kind.startsWith("Mut")).map(
+    (resource) => ({
+      ...object(resource, "mesh"),
+      webhooks: [...["a", "b", "c", "d"].map((name) => hook(name)), hook("e", "secrets")],
+    }),
+  );
+  const event = {
+    ...object(EVENTS, "refusal"),
+    involvedObject: { name: "app-1" },
+    reason: "FailedCreate",
+    message: "Error creating: Timeout: request did not complete within requested timeout",
+  };
+  const withoutPod = workload("app", {}, {}).slice(0, 2);
+  const { text } = ask({ objects: [...withoutPod, event, ...configurations] });
+  expect(text.match(/(?<=its webhook )\w/g)).toEqual(["a", "b", "c", "d"]);
+  expect(text).toContain("40s in all");
+});
