@@ -31,12 +31,7 @@ export function planAnonymousVolumes(
     ({ storage }) =>
       storage.kind === "direct" && storage.volume.emptyDir && !storage.volume.emptyDir.medium,
   );
-  const isMounted = (path: string): boolean =>
-    mounts.some((one) => join(one.path, "/") === join("/", path, "/"));
-  const paths = [
-    ...listed.map(({ path }) => path),
-    ...(ofImage ?? []).filter((one) => !isMounted(one)),
-  ];
+  const paths = [...listed.map(({ path }) => path), ...withoutMounted(ofImage ?? [], mounts)];
   const isHost = isHostImage(container.image ?? "");
   if (!isHost && replicas <= 1) {
     // The node may still download an image with volumes.
@@ -48,4 +43,11 @@ export function planAnonymousVolumes(
   return {
     warning: `Warning: ${sourceName} ${cause}, so it loses the data in ${paths.join(", ")} when it is replaced or removed. To keep the data, use a named volume.`,
   };
+}
+
+/** A mount replaces a `VOLUME` of the image only at the same path. */
+export function withoutMounted(paths: readonly string[], mounts: Workload["mounts"]): string[] {
+  return paths.filter((path) =>
+    mounts.every((one) => join(one.path, "/") !== join("/", path, "/")),
+  );
 }

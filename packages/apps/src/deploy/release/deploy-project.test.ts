@@ -3,7 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NAMESPACES } from "@sagong/api";
+import { realClock } from "@sagong/base/real";
 import { CommandError } from "@sagong/client/session";
+import { buildImage, defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
@@ -85,6 +87,22 @@ it("deploy() warns that a renamed volume is empty, but not on the way back", asy
   expect(renamed).toMatch(/db will start with an empty volume.* rename pgdata back to data/);
   expect(renamed).not.toMatch(GENERATED);
   expect(await release("volumes", { db: db("data") })).not.toContain("empty volume");
+});
+
+it("deploy() warns about each VOLUME of an image that has no mount", async () => {
+  vi.spyOn(process, "getuid").mockReturnValue(1000);
+  const store = await ImageStore.open(defaultStoreFolder({ HOME: folder }), realClock());
+  const config = { Volumes: { "/state": {}, "/var/lib/db/": {} } };
+  await buildImage(store, "stateful", { folder: mkdtempSync(join(folder, "root-")), config });
+  const plan = await release(
+    "image-volume",
+    { db: { ...db("data"), image: "stateful" } },
+    "",
+    false,
+  );
+  expect(plan.match(/^Warning: .* VOLUME \S+/gm)).toEqual([
+    "Warning: services.db: the image has VOLUME /state,",
+  ]);
 });
 
 it("explainFailure() hides a password that is only a part of a secret", async () => {

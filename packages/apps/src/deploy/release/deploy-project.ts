@@ -27,6 +27,7 @@ import {
 } from "./deployed-project.js";
 import { findAuthor } from "../../project/find-author.js";
 import { isolateProject } from "./isolate-project.js";
+import { imageVolumeWarnings } from "./image-volume-warnings.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { currentRelease, nextNumber, type Release } from "./release.js";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
@@ -236,10 +237,10 @@ async function draftRelease(
     },
   };
   const shared = await checkEnvironment(session, release, flags);
+  const unkept = await imageVolumeWarnings(project.workloads, built, context);
   const warnings = [
     ...projectRemarks.filter(({ text }) => !current?.content.notes?.includes(text)),
-    ...remarks.map((text) => ({ text, isLoss: true })),
-    ...shared.map((text) => ({ text, isLoss: true })),
+    ...[...unkept, ...remarks, ...shared].map((text) => ({ text, isLoss: true })),
   ];
   return { release, releases, remarks: warnings };
 }
