@@ -28,6 +28,7 @@ export {
   withWorkloadNames,
 } from "./operate/released-services.js";
 export { runReleased } from "./operate/run-released.js";
+export { completeAdvice } from "./release/complete-advice.js";
 export { DeployLease } from "./release/deploy-lease.js";
 export { type DeployFlags, deployProject } from "./release/deploy-project.js";
 export {

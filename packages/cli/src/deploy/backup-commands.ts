@@ -45,9 +45,9 @@ import {
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import type { Command as Program } from "commander";
 import { createProgram } from "../command-line.js";
-import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
 import { addDeployedProjectFlags, addReleaseFlags } from "./release-flags.js";
+import { runWithAdvice } from "./run-with-advice.js";
 
 interface RestoreFlags extends ReleaseFlags {
   readonly server?: string;
@@ -107,7 +107,7 @@ export const backupRestoreCommand: Command = (args, io) => {
       "after",
       "\nExamples:\n  sagong backup restore-volumes\n  sagong backup restore-volumes data --server b --from 4bba301e",
     );
-  return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
+  return runWithAdvice({ program, args, io }, async ({ progress: { say } }) => {
     const flags = program.opts<RestoreFlags>();
     const file = program.args.find(
       (name) => /[./]/.test(name) && statSync(name, { throwIfNoEntry: false })?.isFile(),
@@ -142,7 +142,7 @@ export const backupRehearseCommand: Command = (args, io) => {
       "after",
       "\nExamples:\n  sagong backup rehearse\n  sagong backup rehearse data --keep",
     );
-  return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
+  return runWithAdvice({ program, args, io }, async ({ progress: { say } }) => {
     const { keep = false, ...flags } = program.opts<RestoreFlags & { readonly keep?: boolean }>();
     const choice = await knownTarget(flags, io);
     return withTarget(choice, io, async (cluster) => {
@@ -225,7 +225,7 @@ function forEachVolume(
   work: (session: Session, app: AppState, volume: AppVolume) => Promise<void>,
 ): Promise<number> {
   const { program, io } = line;
-  return parseAndRun(line, async () => {
+  return runWithAdvice(line, async () => {
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
     return withTarget(choice, io, async (target) => {
       const session = withSignal(target.session, io.signal);

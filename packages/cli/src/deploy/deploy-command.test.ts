@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { quoteIfNeeded } from "@sagong/base";
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { deployCommand } from "./deploy-command.js";
@@ -20,7 +21,9 @@ it("advises a server before it builds, if there is no cluster", async () => {
     new AbortController().signal,
     env,
   );
-  expect(err).toContain("no servers yet. Name one: sagong deploy root@HOST");
+  expect(err).toContain(
+    `no servers yet. Name one: sagong deploy --file ${quoteIfNeeded(file)} root@HOST`,
+  );
   expect(code).toBe(1);
 });
 

@@ -11,10 +11,10 @@ import { type Command, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
 import { Command as Program } from "commander";
 import { createProgram } from "../command-line.js";
-import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { addAcmeFlags } from "./acme-flags.js";
 import { findMistypedVerb, findVerb, VERB_SUMMARIES } from "./find-verb.js";
 import { addReleaseFlags } from "./release-flags.js";
+import { runWithAdvice } from "./run-with-advice.js";
 
 const EXAMPLES = `
 Examples:
@@ -57,7 +57,7 @@ export const deployCommand: Command = async (args, io) => {
   const split = findVerb(args, program.options);
   const verb = split && (await import("./deploy-verbs.js")).DEPLOY_VERBS[split.verb];
   if (verb) return verb(split.args, io);
-  return parseAndRun({ program, args, io }, async (context) => {
+  return runWithAdvice({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];
     if (program.getOptionValue("testWebhook")) {
       if (servers.length > 0)

@@ -29,6 +29,7 @@ import type { VerbPlace } from "../dev/verbs/verb-place.js";
 import { addOptions } from "../session/kubectl-flags.js";
 import type { ObjectCommand } from "../session/session.js";
 import { addDeployedProjectFlags } from "./release-flags.js";
+import { runWithAdvice } from "./run-with-advice.js";
 
 export const DEPLOY_VERBS: Readonly<Record<string, Command>> = {
   ps: psVerb,
@@ -105,7 +106,7 @@ function controlVerb(verb: ControlRequest["verb"], words: string, about: string)
         TIMEOUT_MS,
       );
     addVerbFlags(program);
-    return parseAndRun({ program, args, io }, async ({ progress: { say } }) => {
+    return runWithAdvice({ program, args, io }, async ({ progress: { say } }) => {
       const services = program.args;
       const request =
         verb === "scale"
@@ -138,7 +139,7 @@ function reportVerb<F>(
     program,
     options.filter(({ short }) => short !== "-f"),
   );
-  return parseAndRun({ program: addVerbFlags(program), args, io }, async () => {
+  return runWithAdvice({ program: addVerbFlags(program), args, io }, async () => {
     const flags = program.opts<F & ConnectionFlags>();
     command.check?.(program.args, flags);
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);

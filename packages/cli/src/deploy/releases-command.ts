@@ -19,9 +19,9 @@ import {
 } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
 import { createProgram, parseWholeNumber } from "../command-line.js";
-import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
 import { addDeployedProjectFlags } from "./release-flags.js";
+import { runWithAdvice } from "./run-with-advice.js";
 
 const STATE_STYLES: Readonly<Record<string, StyleName>> = {
   live: "good",
@@ -37,7 +37,7 @@ export const releasesCommand: Command = (args, io) => {
     .argument("[number]", "number of a release", parseWholeNumber)
     .addOption(reportFormatOption())
     .addHelpText("after", "\nExamples:\n  sagong releases\n  sagong releases 12");
-  return parseAndRun({ program, args, io }, async () => {
+  return runWithAdvice({ program, args, io }, async () => {
     const number = program.processedArgs[0] as number | undefined; // The argument's parser returns it.
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
     const releases = await withTarget(choice, io, ({ session }) =>

@@ -2,8 +2,8 @@
 import { type ReleaseFlags, rollBack } from "@sagong/apps/deploy";
 import type { Command } from "@sagong/base/terminal";
 import { createProgram, parseWholeNumber } from "../command-line.js";
-import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { addReleaseFlags } from "./release-flags.js";
+import { runWithAdvice } from "./run-with-advice.js";
 
 export const rollbackCommand: Command = (args, io) => {
   const program = addReleaseFlags(createProgram("sagong rollback", io))
@@ -16,7 +16,7 @@ export const rollbackCommand: Command = (args, io) => {
       parseWholeNumber,
     )
     .addHelpText("after", "\nExamples:\n  sagong rollback\n  sagong rollback 12 --yes");
-  return parseAndRun({ program, args, io }, (context) => {
+  return runWithAdvice({ program, args, io }, (context) => {
     const flags = program.opts<ReleaseFlags>();
     const number = program.processedArgs[0] as number | undefined; // The argument's parser returns it.
     return rollBack(number, flags, context);

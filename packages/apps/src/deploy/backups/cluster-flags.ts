@@ -12,7 +12,12 @@ export function clusterFlags(choice: TargetChoice, { servers }: Target): string 
     .join("");
 }
 
-function serversKubeconfig(choice: TargetChoice): string {
-  const folder = dirname(serverListPath(chooseServerList(choice)));
+/** Undefined if the project has no servers. */
+export function serversKubeconfig(
+  choice: Parameters<typeof chooseServerList>[0],
+): string | undefined {
+  const list = chooseServerList(choice);
+  if (list.servers.length === 0) return undefined;
+  const folder = dirname(serverListPath(list));
   return relative(".", join(choice.folder, folder, "kubeconfig"));
 }

@@ -57,7 +57,12 @@ export function loadDeployedProject(
 
 export function namespaceOf(flags: DeployedProjectFlags, project: string): string {
   const { namespace, environment } = flags;
-  if (namespace !== undefined && environment !== undefined)
+  // Advice names both: the namespace of a volume, and the environment for its servers.
+  if (
+    namespace !== undefined &&
+    environment !== undefined &&
+    !namespace.endsWith(`-${environment}`)
+  )
     throw new CommandError("expected either --namespace or --environment, which has its own");
   return namespace ?? `${dnsLabel(project)}${environment === undefined ? "" : `-${environment}`}`;
 }

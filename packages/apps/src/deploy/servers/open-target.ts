@@ -110,7 +110,7 @@ export function chooseServerList({
   environment,
   servers,
   replace,
-}: TargetChoice): ServerList {
+}: Pick<TargetChoice, "folder" | "environment" | "servers" | "replace">): ServerList {
   const own = readServerList(folder, environment);
   // A replacement belongs to the cluster that the environment uses already.
   const isOwn = own.servers.length > 0 || (servers.length > 0 && replace === undefined);

@@ -61,6 +61,14 @@ export function missingFolderHelp(pod: Pod, mountError: string): readonly string
   ];
 }
 
+/** The way to another machine, for a pod whose node does not answer. */
+export function lostNodeHelp(pod: Pod): readonly string[] {
+  const names = savedClaimsOf(pod).map(({ claimName }) => claimName);
+  if (names.length === 0) return [];
+  const command = `sagong backup restore ${withNamespace(names.join(" "), pod)}`;
+  return [`if the files on that machine are lost, restore the last backup: ${command}`];
+}
+
 function restoreHelp(pod: Pod, claimName: string): readonly string[] {
   if (!savedClaimsOf(pod).some((saved) => saved.claimName === claimName)) return [];
   return [`restore the last backup: sagong backup restore ${withNamespace(claimName, pod)}`];

@@ -24,7 +24,7 @@ import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
 import { explainNodeReadiness } from "../nodes/explain-node.js";
 import { explainPressure } from "../nodes/explain-pressure.js";
-import { missingFolderHelp } from "../placement/explain-lost-volumes.js";
+import { lostNodeHelp, missingFolderHelp } from "../placement/explain-lost-volumes.js";
 import { explainPlacement } from "../placement/explain-placement.js";
 import type { PodsExplainer } from "../services/explain-endpoints.js";
 import { policiesOf } from "../services/explain-policy.js";
@@ -204,11 +204,13 @@ function explainNodeProblem(facts: Facts, pod: Stored<Pod>): Answer | undefined 
     });
   }
   const why = explainNodeReadiness(facts, node);
+  const help = lostNodeHelp(pod);
   return (
     why &&
     problemAnswer(about, `is on node/${name}, which is not ready`, {
       field: "spec.nodeName",
       causes: [why],
+      ...(help.length > 0 && { help }),
     })
   );
 }
