@@ -8,6 +8,7 @@ await runNamedScript("verify", {
   "simulate-group": "Raft's core in groups whose members change",
   "simulate-space": "members that fill small disks and quotas, and their cure, in virtual time",
   "simulate-rollout": "the control plane in virtual time, with each kind of workload",
+  "simulate-year": "generated histories of a deployed project, in virtual time",
   "simulate-mutants": "the simulator itself: it must find each known mistake",
   model: "a model of early commits, rejoining and repair: every state within bounds (needs spin)",
   journeys: "the system tests that are too slow for CI (Linux, root)",

@@ -11,7 +11,8 @@ const HELP = `npm run verify -- deploy [--verbose] [--json FILE] [STEP …]
   Then it releases under load, breaks releases, restarts and loses servers, and upgrades from the last release.
   Each step prints its figures. Needs Linux, root and \`npm run tools\`. Takes about half an hour.
 
-  STEP       a name from test/deploy/journey/steps.ts (default: all). The first step of its journey always runs
+  STEP       a name from test/deploy/journey/steps.ts (default: all but year-…). The first step of its journey always runs
+  year       year-1 to year-10: generated histories of 20 steps, as in simulate-year. They take hours
   --json     write the result of each step to FILE
   --verbose  print each command with its output, and each failed request`;
 
@@ -30,11 +31,13 @@ const { hasDebianPrograms } = await import("../../test/dist/support/debian-image
 const { findTool } = await import("../../test/dist/support/tools.js");
 
 const names = JOURNEYS.flatMap(({ steps }) => Object.keys(steps));
-const unknown = words.find((word) => !names.includes(word));
+const unknown = words.find((word) => word !== "year" && !names.includes(word));
 if (unknown !== undefined)
   exitWithUsageError(`unknown step ${unknown}, expected one of ${names.join(", ")}`);
 if (!hasSites() || !hasDebianPrograms() || !findTool("pebble")) process.exit(2);
-const chosen = new Set(words.length === 0 ? names : words);
+const isChosen = (/** @type {string} */ name) =>
+  name.startsWith("year-") ? words.includes("year") : words.length === 0;
+const chosen = new Set([...words, ...names.filter(isChosen)]);
 
 let isInterrupted = false;
 // The machines are still removed.

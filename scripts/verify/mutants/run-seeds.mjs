@@ -58,6 +58,9 @@ async function simulationOf() {
     return (await import("../../../packages/robustness/dist/mutants/simulate-state.js"))
       .simulateState;
   }
+  if (simulation === "year") {
+    return (await import("../../../test/dist/deploy/year/simulate-year.js")).simulateYear;
+  }
   if (simulation === "link") {
     const { simulateLink } = await import("@sagong/rpc/simulation");
     return async (/** @type {{ seed: number }} */ { seed }) => {

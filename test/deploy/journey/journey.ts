@@ -1,6 +1,6 @@
 /** The machines of the journey, and what a user does with them. */
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
@@ -54,7 +54,7 @@ const HEALTHY_POLL_MS = 2_000;
 export async function sagong(
   { site, trace, shown, program: own }: Journey,
   words: readonly string[],
-  onLine?: (line: string) => void,
+  onLine?: (line: string, child: ChildProcess) => void,
 ): Promise<CommandResult> {
   const startMs = performance.now();
   const [program, ...args] = [...site.laptop.prefix, "env", `--chdir=${site.project}`];
@@ -68,7 +68,7 @@ export async function sagong(
       output += `${line}\n`;
       trace(`${seconds(performance.now() - startMs).padStart(7)}  ${line}`);
       shown.add(line);
-      onLine?.(line);
+      onLine?.(line, child);
     });
   await once(child, "close");
   return { code: child.exitCode, output, ms: performance.now() - startMs };

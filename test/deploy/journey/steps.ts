@@ -2,6 +2,7 @@
 import { inspect } from "node:util";
 import { errorText } from "@sagong/base";
 import type { DebianVersion } from "../support/bare-debian.js";
+import { YEAR_STEPS } from "../year/real-histories.js";
 import { besideProduction, dayTwo } from "./day-two.js";
 import {
   brokenImage,
@@ -54,6 +55,7 @@ export const JOURNEYS: readonly {
   { versions: { b: 11, c: 13 }, steps: STEPS },
   // The last release cannot run pods on Debian 11.
   { versions: { c: 13 }, steps: { upgrade } },
+  { versions: {}, steps: YEAR_STEPS },
 ];
 
 /** Prints and returns the step's figures or its failure. */

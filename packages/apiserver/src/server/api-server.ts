@@ -25,6 +25,7 @@ import { type FlagTexts, ZPages } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
 import {
   createHttpServer,
+  type HttpHandler,
   type HttpRequest,
   type HttpResponse,
   type RpcServer,
@@ -102,7 +103,7 @@ const MAX_AUDIT_ID_CHARACTERS = 1_024;
 export class ApiServer {
   /** One server per address. */
   readonly #servers: readonly RpcServer[];
-  readonly #options: ApiServerListenOptions;
+  readonly #options: Omit<ApiServerListenOptions, "tls">;
   readonly #dependencies: HandlerDependencies;
   readonly #documents: DiscoveryDocuments;
   readonly #authenticator: AuthenticatorChain;
@@ -115,7 +116,7 @@ export class ApiServer {
 
   private constructor(
     servers: readonly RpcServer[],
-    options: ApiServerListenOptions,
+    options: Omit<ApiServerListenOptions, "tls">,
     dependencies: ApiServerDependencies,
   ) {
     this.#servers = servers;
@@ -208,6 +209,18 @@ export class ApiServer {
     }
     self = new ApiServer(servers, { ...options, port: bound?.port ?? port }, dependencies);
     return self;
+  }
+
+  /** A server without a port, for simulations. */
+  static inProcess(dependencies: ApiServerDependencies): {
+    readonly handle: HttpHandler;
+    close(): Promise<void>;
+  } {
+    const self = new ApiServer([], { host: "127.0.0.1", port: 0, version: "test" }, dependencies);
+    return {
+      handle: (request, response) => void self.#handle(request, response),
+      close: () => self.close(),
+    };
   }
 
   get port(): number {

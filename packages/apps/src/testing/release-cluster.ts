@@ -2,19 +2,15 @@
  * An in-memory cluster for tests of releases: the real API server and workload controllers, and a
  * simulated node. The name of a pod's image decides what the pod does.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { ContainerState, Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { ApiServer } from "@sagong/apiserver";
+import { ApiServer, createAdmission } from "@sagong/apiserver";
 import { type Clock, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { ApiCalls, discover } from "@sagong/client/objects";
-import { openPki } from "@sagong/client/pki";
-import { RestConnection, type RestRequest } from "@sagong/client/rest";
+import type { RestConnection, RestRequest } from "@sagong/client/rest";
 import type { Session } from "@sagong/client/session";
 import {
   DeploymentController,
@@ -24,7 +20,8 @@ import {
   ReplicaSetController,
   StatefulSetController,
 } from "@sagong/controllers";
-import { openMemoryCluster } from "@sagong/insight/fork";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
+import { sendInProcess } from "./send-in-process.js";
 
 export interface ReleaseCluster {
   readonly client: ObjectClient;
@@ -32,8 +29,17 @@ export interface ReleaseCluster {
   readonly started: readonly string[];
   /** Reports each change of a pod, in the order of the store. */
   onPod(listener: (pod: Pod | undefined, before: Pod | undefined) => void): void;
+  readonly send: RestConnection["stream"];
   session(namespace: string, options?: SessionOptions): Session;
   close(): Promise<void>;
+}
+
+export interface ReleaseClusterOptions {
+  /** Adds the controller of claims and volumes. */
+  readonly bindsVolumes?: boolean;
+  /** Whether the caller brings nodes that run the pods. Objects then pass the default admission. */
+  readonly hasNodes?: boolean;
+  readonly clock?: Clock;
 }
 
 export interface SessionOptions {
@@ -47,41 +53,30 @@ export interface SessionOptions {
 
 const LONG_AGO = "2020-01-01T00:00:00Z";
 const POLL_MS = { longest: 250, shortened: 10 };
+const NOT_ADMITTED = ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "ServiceAccount"];
+/** All clusters share the schema, whose caches take long to fill. */
+let schema: MemoryCluster["schema"] | undefined;
 
-/** `bindsVolumes` adds the controller of claims and volumes. */
 export async function openReleaseCluster({
   bindsVolumes,
-}: { readonly bindsVolumes?: boolean } = {}): Promise<ReleaseCluster> {
-  const clock = realClock();
-  const cluster = await openMemoryCluster({ clock });
-  const { client, registry, schema } = cluster;
+  hasNodes,
+  clock = realClock(),
+}: ReleaseClusterOptions = {}): Promise<ReleaseCluster> {
+  const admission =
+    hasNodes && createAdmission({ disabled: NOT_ADMITTED }, { logger: silentLogger });
+  const cluster = await openMemoryCluster({ clock, schema, ...(admission && { admission }) });
+  const { client, registry } = cluster;
+  schema = cluster.schema;
   const around = { client, clock, random: seededRandom(1), logger: silentLogger };
-  const dir = mkdtempSync(join(tmpdir(), "sagong-release-"));
-  const pki = await openPki(dir, { clock });
-  const pair = await pki.clientCertificate("admin", {
-    commonName: "admin",
-    organization: "system:masters",
+  const api = ApiServer.inProcess({
+    ...around,
+    registry,
+    schema,
+    isStoreReady: () => Promise.resolve(true),
+    nodeClient: { cert: "", key: "", ca: "" },
   });
-  rmSync(dir, { recursive: true });
-  const api = await ApiServer.listen(
-    { host: "127.0.0.1", port: 0, tls: { ...pki.apiServer, ca: pki.ca }, version: "test" },
-    {
-      ...around,
-      registry,
-      schema,
-      isStoreReady: () => Promise.resolve(true),
-      nodeClient: { ...pair, ca: pki.ca },
-    },
-  );
-  const server = `https://127.0.0.1:${api.port}`;
-  const access = { caData: pki.ca, certData: pair.cert, keyData: pair.key, token: undefined };
-  const connection = new RestConnection({
-    server,
-    objectServer: undefined,
-    namespace: "default",
-    skipTlsVerify: false,
-    ...access,
-  });
+  const server = "https://cluster.test";
+  const send = (request: RestRequest) => sendInProcess(api.handle, request);
   const [context, recorder] = [
     new ControllerContext({ ...around, keepsWholePods: true }),
     new EventRecorder({ component: "test" }, around),
@@ -97,7 +92,7 @@ export async function openReleaseCluster({
   const pods = context.informer(PODS);
   await context.waitForSync();
   pods.onChange((pod, before) => {
-    if (!pod || before) return;
+    if (!pod || before || hasNodes) return;
     const { name = "", image = "" } = pod.spec?.containers[0] ?? {};
     started.push(`${pod.metadata.namespace}/${image}`);
     const patch = { status: statusOf(name, image) };
@@ -110,11 +105,12 @@ export async function openReleaseCluster({
   for (const controller of controllers) controller.start();
   const never = new AbortController().signal;
   const resources = await discover(
-    new ApiCalls(connection, { onWarning: () => {}, signal: never }),
+    new ApiCalls({ stream: send } as RestConnection, { onWarning: () => {}, signal: never }), // Discovery opens no channels.
   );
   return {
     client,
     started,
+    send,
     onPod: (listener) => pods.onChange(listener),
     session: (
       namespace,
@@ -122,8 +118,7 @@ export async function openReleaseCluster({
     ) => {
       const stream = (request: RestRequest) => {
         if (request.method !== "GET" && !request.path.includes("dryRun")) onWrite?.();
-        request.signal?.throwIfAborted();
-        return connection.stream(request);
+        return send(request);
       };
       const calls = new ApiCalls({ stream } as RestConnection, { onWarning: print, signal }); // Releases open no channels.
       const stdin = (async function* () {})();
@@ -149,7 +144,6 @@ export async function openReleaseCluster({
       };
     },
     close: async () => {
-      connection.close();
       for (const part of [...controllers, recorder, context, api, cluster]) await part.close();
     },
   };

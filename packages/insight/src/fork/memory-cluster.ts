@@ -33,6 +33,8 @@ export interface MemoryCluster {
 
 export interface MemoryClusterOptions {
   readonly clock: Clock;
+  /** The schema of an earlier cluster, with its caches. Default: a new one. */
+  readonly schema?: ServerSchema | undefined;
   /** Initial objects as another server returned them, including their UIDs and statuses. */
   readonly objects?: readonly {
     readonly resource: Resource;
@@ -50,12 +52,12 @@ export interface MemoryClusterOptions {
 /** Opens the cluster. The namespace `default` exists from the start. */
 export async function openMemoryCluster({
   clock,
+  schema = new ServerSchema(loadSchema()),
   objects,
   admission,
   authorizer,
   serviceIps = serviceIpsOf(objects),
 }: MemoryClusterOptions): Promise<MemoryCluster> {
-  const schema = new ServerSchema(loadSchema());
   const catalogue = new ResourceCatalogue();
   catalogue.add(serviceKind(parseServiceRanges({ ips: serviceIps })));
   const storage = new MemoryStorage();

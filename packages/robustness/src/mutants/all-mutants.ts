@@ -1,6 +1,7 @@
 /** All mutants, in the order of the reports. */
 import { AUTH_MUTANTS } from "./auth-mutants.js";
 import { CONDITION_MUTANTS } from "./condition-mutants.js";
+import { DEPLOY_MUTANTS } from "./deploy-mutants.js";
 import { ETCD_MUTANTS } from "./etcd-mutants.js";
 import { KV_MUTANTS } from "./kv-mutants.js";
 import { LEASE_MUTANTS } from "./lease-mutants.js";
@@ -30,6 +31,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...AUTH_MUTANTS,
   ...ROLLOUT_MUTANTS,
   ...WORKLOAD_MUTANTS,
+  ...DEPLOY_MUTANTS,
 ];
 
 /** Finds a mutant by its name. Throws if it does not exist. */

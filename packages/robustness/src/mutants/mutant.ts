@@ -26,7 +26,13 @@ export type CheckedGuarantee =
   /** Violations in a simulation of one HTTP/2 connection: see packages/rpc/src/testing/simulate-link.ts. */
   | "link-used-well"
   /** Violations in a simulation of one state machine: see packages/kv/src/testing/simulate-rebuilds.ts. */
-  | "rebuilt-as-served";
+  | "rebuilt-as-served"
+  /** The promises of `sagong deploy`: see test/deploy/year/promises.ts. */
+  | "one-writer"
+  | "last-copy"
+  | "good-backup"
+  | "runs-what-was-built"
+  | "advice-works";
 
 /** The etcd issue whose class of bug is recreated, or a class of our own. */
 export type MutantClass = `etcd #${string}` | `own: ${string}`;
@@ -52,8 +58,9 @@ export interface Mutant {
  * `rollout` simulates the orchestrator (simulate-rollout.ts). `raft` simulates only raft's cores
  * (simulate-group.ts). `state` simulates one state machine (simulate-state.ts). `space` fills
  * small disks (simulate-space.ts). `link` simulates one HTTP/2 connection on a drawn link.
+ * `year` types the commands of a deployed project (test/deploy/year).
  */
-export type SimulationName = "store" | "rollout" | "raft" | "state" | "space" | "link";
+export type SimulationName = "store" | "rollout" | "raft" | "state" | "space" | "link" | "year";
 
 export interface Edit {
   /** Text to find in the compiled JavaScript, which has no types. Must occur exactly once. */

@@ -1,25 +1,20 @@
 /**
  * Checks that a volume never has an old and a new writer at once. A deleted pod ends only while a
- * command or the test waits.
+ * command or the test waits. test/deploy/year checks the same on generated histories.
  */
-import { ifFound, keyOf, type KubeObject, LEASES, PODS } from "@sagong/api";
+import { ifFound, keyOf, type KubeObject, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Clock, seededRandom } from "@sagong/base";
+import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, assert, beforeAll, describe, expect, it, vi } from "vitest";
 import { deploy } from "../../dev/apply-app.js";
 import { ensureNamespace } from "../../project/ensure-namespace.js";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
 import { releaseObjects, type TestOffer, type TestWish } from "../../testing/release-objects.js";
-import { LEASE_NAME } from "./deploy-lease.js";
-import { currentRelease } from "./release.js";
-import { listReleases } from "./release-store.js";
 
 /** Services in the form `KIND NAME VOLUME [IMAGE] [SELECTOR]`. */
 type Version = readonly string[];
 
-const SEED = Number(process.env["TEST_SEED"] ?? 1);
-const STEPS = 4;
 /** The database ends last, so that the successors of other pods meet it. */
 const DATABASE_POLLS = 5;
 const WAIT = { interval: 5, timeout: 20_000 };
@@ -100,15 +95,6 @@ class Project {
     });
   }
 
-  /** Ends the command at one of its writes: `signal` kills it, and `interrupt` is Ctrl-C. */
-  async abandon(version: Version, how: "signal" | "interrupt", writes: number): Promise<void> {
-    const stop = new AbortController();
-    let left = writes;
-    const onWrite = (): void => (--left === 0 ? stop.abort() : undefined);
-    await this.release(version, { onWrite, [how]: stop.signal });
-    await ifFound(cluster.client.delete(LEASES, { namespace: this.namespace, name: LEASE_NAME }));
-  }
-
   async develop(version: Version): Promise<void> {
     const session = cluster.session(this.namespace, { clock: this.#clock });
     await ensureNamespace(session);
@@ -118,11 +104,6 @@ class Project {
     });
     const options = { services: new Map(), runsAgain: () => true, hasLeftovers: true };
     await deploy(session, manifests, { ...options, project: this.namespace, say: () => {} });
-  }
-
-  async readLiveVersion(): Promise<Version> {
-    const current = currentRelease(await listReleases(cluster.session(this.namespace)));
-    return current?.content.objects.map((one) => noteOf(one, "line")) ?? [];
   }
 
   /** Waits until exactly the services of the version run. */
@@ -228,32 +209,4 @@ it("a release stops no service that shares a volume on purpose", async () => {
   const shared = [...DB, "Deployment files x", "Job migrate x"];
   expect((await project.release(shared)).text).not.toContain("Stopping");
   await project.expectRunning(shared);
-});
-
-it.each([1, 2])("generated history %i has one writer at a time", async (number) => {
-  const random = seededRandom(SEED * 100 + number);
-  const below = (limit: number): number => random.nextUint32() % limit;
-  const pick = (...words: readonly string[]): string => words[below(words.length)] ?? "";
-  const draw = (): Version =>
-    [pick("a", "b"), pick("c", "d"), "e"].slice(0, 1 + below(3)).map((name) => {
-      const kind = pick("StatefulSet", "StatefulSet", "Deployment", "Deployment", "Job");
-      const line = `${kind} ${name} ${pick("x", "y")}`;
-      return kind === "Job" ? line : `${line} runs ${pick("one", "one", "two")}`;
-    });
-  const project = new Project();
-  for (const version of [DB, draw()]) await project.release(version);
-  for (let step = 0; step < STEPS; step++) {
-    const version = draw();
-    if (below(2) === 0)
-      await project.abandon(version, below(3) === 0 ? "interrupt" : "signal", 3 + below(5));
-    const broken = [...draw(), `StatefulSet f ${pick("x", "y")} missing`];
-    const mayRollBack = (await project.readLiveVersion()).join() !== DB.join();
-    const wish = [version, draw(), broken][below(mayRollBack ? 4 : 3)] ?? "rollback";
-    const { outcome, text } = await project.release(wish);
-    expect(`${outcome}\n${text}`).toMatch(wish === broken ? /^failed/ : /^(?:released|unchanged)/);
-    // Otherwise the next command meets pods that are still ending.
-    if (below(2) === 0) await project.expectRunning(await project.readLiveVersion());
-    expect(project.overlaps).toEqual([]);
-  }
-  await project.expectRunning(await project.readLiveVersion());
 });

@@ -1,0 +1,48 @@
+// @ts-check
+/** `npm run verify -- simulate-year`: generated histories of a deployed project, in memory. */
+import { readCommandLine } from "../lib/command-line.mjs";
+import { prepare } from "../lib/prepare.mjs";
+
+const HELP = `npm run verify -- simulate-year [flags]
+
+  Draws changes of a Compose project, commands, interruptions and lost servers, and checks the promises of
+  sagong deploy after each step. A failed history is shrunk, and printed with its commands.
+
+  --seed N      first seed (default 1)
+  --seeds K     number of histories (default 2000)
+  --steps N     steps of each history (default 8)
+  --no-shrink   print only the broken promise of a failed history
+  --verbose     print the commands of each history
+  --no-build    use the existing build`;
+
+const { flags } = readCommandLine(HELP, {
+  seed: { type: "whole", default: 1 },
+  seeds: { type: "whole", default: 2000 },
+  steps: { type: "whole", default: 8 },
+  "no-shrink": { type: "boolean" },
+  verbose: { type: "boolean" },
+  "no-build": { type: "boolean" },
+});
+if (!flags["no-build"]) prepare();
+// Imported after the build, which creates this module.
+const { shrinkYear, simulateYear } = await import("../../test/dist/deploy/year/simulate-year.js");
+
+let [failures, commands] = [0, 0];
+for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed++) {
+  const options = { seed, length: flags.steps };
+  let result = await simulateYear(options);
+  commands += result.trace.filter((entry) => entry.startsWith("$")).length;
+  const shrinks = result.violations.length > 0 && !flags["no-shrink"];
+  if (shrinks) result = await shrinkYear(options, result);
+  if (shrinks || flags.verbose) console.log(result.trace.join("\n"));
+  for (const { guarantee, text } of result.violations) {
+    failures++;
+    console.log(`seed ${seed} breaks ${guarantee}: ${text}`);
+  }
+}
+const { user, system } = process.cpuUsage();
+const seconds = Math.round((user + system) / 1e6);
+console.log(
+  `${flags.seeds - failures} of ${flags.seeds} histories kept all promises: ${commands} commands, ${seconds} s of CPU time`,
+);
+process.exitCode = failures === 0 ? 0 : 1;

@@ -1,0 +1,120 @@
+/** Stand-ins for buildah and restic. Each knows the arguments that Sagong gives it. */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import type { Clock } from "@sagong/base";
+import { TAR_END, tarHeader, tarPadding } from "@sagong/node/images";
+import { NO_DUMP } from "../promises.js";
+import { type Backup, ROW } from "../world.js";
+import type { Program } from "./platform.js";
+
+interface Snapshot {
+  readonly id: string;
+  readonly repository: string;
+  readonly time: string;
+  readonly hostname: string;
+  readonly paths: readonly string[];
+  readonly tags: readonly string[];
+  readonly files: ReadonlyMap<string, Buffer>;
+}
+
+/** The first line of each dump. */
+export const DUMP_HEADING = "-- dump";
+
+/** An image has no layers, and the version of its source as a label. The version is its id, too. */
+export const buildah: Program = (args) => {
+  const last = args.at(-1) ?? "";
+  if (args[0] === "build")
+    writeFileSync(args[args.indexOf("--iidfile") + 1] ?? "", readFileSync(`${last}/version`));
+  if (args[0] !== "push") return "";
+  const config = { Labels: { version: args.at(-2) } };
+  const files = {
+    "config.json": { os: "linux", architecture: "amd64", config, rootfs: { diff_ids: [] } },
+    "manifest.json": [{ Config: "config.json", Layers: [] }],
+  };
+  const parts = Object.entries(files).flatMap(([name, value]) => {
+    const bytes = Buffer.from(JSON.stringify(value));
+    return [tarHeader({ name, type: "file", size: bytes.length }), bytes, tarPadding(bytes.length)];
+  });
+  writeFileSync(last.replace("docker-archive:", ""), Buffer.concat([...parts, TAR_END]));
+  return "";
+};
+
+export class Restic {
+  readonly #clock: Clock;
+  #snapshots: readonly Snapshot[] = [];
+  #count = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get backups(): readonly Backup[] {
+    return this.#snapshots.map(({ id, repository, files }) => {
+      const dump = [...files].find(([name]) => name.endsWith(".dump"))?.[1];
+      const text = dump ? gunzipSync(dump).toString() : "";
+      const rows = text.startsWith(DUMP_HEADING) ? (text.match(ROW) ?? []) : [NO_DUMP];
+      return { id, volume: basename(repository), rows };
+    });
+  }
+
+  readonly run: Program = (args, cwd) => {
+    const flag = (name: string): readonly string[] =>
+      args.filter((arg) => arg.startsWith(`--${name}=`)).map((arg) => arg.slice(name.length + 3));
+    const [verb, ...words] = args.filter((arg) => !arg.startsWith("--"));
+    const [repository = ""] = flag("repo");
+    const own = this.#snapshots.filter((one) => one.repository === repository);
+    switch (verb) {
+      case "cat":
+        return "{}";
+      case "snapshots":
+        return JSON.stringify(own);
+      case "backup": {
+        const id = (++this.#count).toString(16).padStart(8, "0");
+        const [folder = "", ...others] = words;
+        const names = readdirSync(join(cwd, folder)).map((name) => join(folder, name));
+        const files = new Map(
+          [...names, ...others].map((one) => [one, readFileSync(join(cwd, one))]),
+        );
+        const time = new Date(this.#clock.wallMs()).toISOString();
+        const labels = { hostname: flag("host").join(), tags: flag("tag") };
+        this.#snapshots = [
+          ...this.#snapshots,
+          { ...labels, id, repository, time, paths: words, files },
+        ];
+        return `snapshot ${id} saved\n`;
+      }
+      case "restore":
+        for (const [name, bytes] of own.find(({ id }) => id === words[0])?.files ?? []) {
+          const path = join(cwd, ...flag("target"), name);
+          mkdirSync(dirname(path), { recursive: true });
+          writeFileSync(path, bytes);
+        }
+        return "";
+      case "forget": {
+        const gone = findExpired(own, flag);
+        this.#snapshots = this.#snapshots.filter((one) => !gone.includes(one));
+        return "";
+      }
+      default:
+        throw new Error(`restic ${verb} is not simulated`);
+    }
+  };
+}
+
+/** `--keep-daily` keeps the last snapshot of each of the last days, in each group. */
+function findExpired(
+  snapshots: readonly Snapshot[],
+  flag: (name: string) => readonly string[],
+): readonly Snapshot[] {
+  const days = new Map<string, Set<string>>();
+  return snapshots.toReversed().filter(({ tags, time }) => {
+    if (!flag("tag").every((tag) => tags.includes(tag))) return false;
+    const group = flag("group-by").includes("tags") ? tags.join() : "";
+    const kept = days.get(group) ?? new Set();
+    const day = time.slice(0, "2040-01-01".length);
+    const isKept = !kept.has(day) && kept.size < Number(flag("keep-daily")[0]);
+    if (isKept) days.set(group, kept.add(day));
+    return !isKept && !flag("keep-tag").some((tag) => tags.includes(tag));
+  });
+}

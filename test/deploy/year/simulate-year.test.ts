@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { repositoryRoot } from "../../support/repository-root.js";
+import { run } from "../../support/tools.js";
+import { findAdvice } from "./advice.js";
+
+const SEEDS = 3;
+const TIMEOUT_MS = 240_000;
+
+// The simulation replaces the clocks of its process.
+it(
+  "generated histories keep the promises of sagong deploy",
+  async () => {
+    const first = (Number(process.env["TEST_SEED"] ?? 1) - 1) * SEEDS + 1;
+    const script = `${repositoryRoot()}/scripts/verify/simulate-year.mjs`;
+    const words = [script, "--no-build", `--seed=${first}`, `--seeds=${SEEDS}`];
+    const { stdout, stderr } = await run(process.execPath, words, { timeoutMs: TIMEOUT_MS });
+    expect(stdout + stderr).toMatch(
+      new RegExp(`^${SEEDS} of ${SEEDS} histories kept all promises`),
+    );
+  },
+  TIMEOUT_MS,
+);
+
+it("findAdvice() ends a command with its sentence", () => {
+  const text =
+    "a fails: see sagong why a. Then run `sagong backup now` and wait.\nThe next sagong deploy cleans up.";
+  expect(findAdvice(text)).toEqual([
+    ["why", "a"],
+    ["backup", "now"],
+  ]);
+});

@@ -1,0 +1,59 @@
+/** Runs generated histories in memory, and shrinks those that fail. */
+import { createHash } from "node:crypto";
+import fc from "fast-check";
+import { withMemoryWorld } from "./memory/memory-world.js";
+import { BrokenPromise } from "./promises.js";
+import { drawHistory, historiesOf, type Step } from "./steps.js";
+import { liveThrough } from "./user.js";
+
+export interface YearResult {
+  readonly steps: readonly Step[];
+  /** Empty, or the first broken promise. */
+  readonly violations: readonly { readonly guarantee: string; readonly text: string }[];
+  readonly trace: readonly string[];
+  readonly digest: string;
+}
+
+export interface YearOptions {
+  readonly seed: number;
+  readonly length?: number | undefined;
+}
+
+const LENGTH = 8;
+
+export function simulateYear({ seed, length = LENGTH }: YearOptions): Promise<YearResult> {
+  return simulate(drawHistory(seed, length));
+}
+
+/** Resolves with the smallest history that breaks the same promise. */
+export async function shrinkYear(
+  { seed, length = LENGTH }: YearOptions,
+  failed: YearResult,
+): Promise<YearResult> {
+  let smallest = failed;
+  const isKept = async (steps: readonly (Step | undefined)[]): Promise<boolean> => {
+    const result = await simulate(steps.filter((step) => step !== undefined));
+    if (result.violations[0]?.guarantee !== failed.violations[0]?.guarantee) return true;
+    smallest = result;
+    return false;
+  };
+  await fc.check(fc.asyncProperty(historiesOf(length), isKept), { seed, numRuns: 1 });
+  return smallest;
+}
+
+async function simulate(steps: readonly Step[]): Promise<YearResult> {
+  const trace: string[] = [];
+  const violations = await withMemoryWorld((world) =>
+    liveThrough(steps, world, (line) => trace.push(line)),
+  ).then(
+    () => [],
+    (error: unknown) => [
+      error instanceof BrokenPromise
+        ? { guarantee: error.promise, text: error.message }
+        : { guarantee: "run-ends", text: String(error instanceof Error ? error.stack : error) },
+    ],
+  );
+  const commands = trace.map((entry) => entry.replace(/\n[^]*\n/, " "));
+  const digest = createHash("sha256").update(commands.join()).digest("hex");
+  return { steps, violations, trace, digest };
+}
