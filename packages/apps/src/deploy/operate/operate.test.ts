@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CRON_JOBS, PODS } from "@sagong/api";
 import { BACKUP, NAMES, NAMES_SERVICE } from "@sagong/api/extensions";
+import { timeText } from "@sagong/api/meta";
 import { errorLine } from "@sagong/client/session";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { loadServices } from "../../dev/chosen-services.js";
@@ -119,6 +120,29 @@ const scale = (service: string, copies: number): ControlRequest => ({
   verb: "scale",
   copies: new Map([[service, copies]]),
 });
+
+it.each([
+  [1, 5, /my_web +running, restarted once, last 5m\w* ago after exit code 3/],
+  [4, 5, /my_web +running, restarted 4 times, last/],
+  [4, 61, /my_web +running +80\n/],
+])(
+  "listServices() shows %i restarts, the last %i minutes ago",
+  async (restartCount, minutes, row) => {
+    const { name: namespace, pods, ps } = await releasedProject();
+    const [{ metadata, status } = {}] = await pods("app=my-web");
+    const name = metadata?.name ?? "";
+    const finishedAt = timeText(Date.now() - minutes * 60_000);
+    const crash = { restartCount, lastState: { terminated: { exitCode: 3, finishedAt } } };
+    const patch = {
+      status: { containerStatuses: [{ ...status?.containerStatuses?.[0], ...crash }] },
+    };
+    await cluster.client.patch(PODS, { namespace, name }, patch, {
+      type: "merge",
+      subresource: "status",
+    });
+    expect(await ps()).toMatch(row);
+  },
+);
 
 describe("controlServices()", () => {
   it("scales a service until the next release", async () => {
