@@ -2,8 +2,12 @@ import { expect, it } from "vitest";
 import { problemAnswer } from "../why/answer.js";
 import { messageOf } from "./message.js";
 
-function quote(log: string, secret = ""): { text: string; content: string } {
-  const answer = problemAnswer("pod/web", "crashes", { evidence: [log] });
+function quote(
+  log: string,
+  secret = "",
+  help: readonly string[] = [],
+): { text: string; content: string } {
+  const answer = problemAnswer("pod/web", "crashes", { evidence: [log], help });
   const secrets = [{ metadata: {}, data: { value: btoa(secret) } }];
   return JSON.parse(messageOf({ kind: "release-failed", name: "1", answer }, "shop", secrets));
 }
@@ -17,6 +21,20 @@ it.each([
   ["a value with markup", "<@`a", "<@`a"],
 ])("messageOf() hides %s", (_, secret, logged) => {
   expect(quote(`got ${logged}.`, secret).text).toContain("| got ***.");
+});
+
+it.each([
+  [
+    "deploy",
+    "if it is lost: sagong deploy --replace b USER@HOST",
+    "sagong deploy --replace b USER@HOST",
+  ],
+  ["postgres", "kubectl logs pod/postgres-0, as postgres", "kubectl logs pod/postgres-0, as ***"],
+  ["s3cr", "kubectl set env pod/a KEY=s3cr", "kubectl set env pod/a KEY=***"],
+])("messageOf() keeps the words of a command although a secret is %s", (secret, help, shown) => {
+  const { text } = quote(`x\nWhat helps:\nsagong ${secret}`, secret, [help]);
+  expect(text).toContain(shown);
+  expect(text).toContain("| sagong ***");
 });
 
 it("messageOf() keeps logs in a code block, without mentions", () => {

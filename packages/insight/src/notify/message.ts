@@ -3,7 +3,7 @@ import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { escapeText } from "@sagong/base";
 import { explanationText } from "../text/explanation-text.js";
-import { maskSecrets } from "../text/mask-secrets.js";
+import { createSecretMask } from "../text/mask-secrets.js";
 import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
 
 const TITLES: Readonly<Record<Problem["kind"], string>> = {
@@ -19,6 +19,10 @@ const CAUSE_LENGTH_MAX = 1_800;
 /** Limits the work of masking. */
 const MASKED_LENGTH_MAX = 4_000;
 const FENCE = "```";
+/** Quoted lines are indented, so no log can begin the advice. */
+const ADVICE = /(?<=\nWhat helps:\n)/;
+/** Ends before a value or an address, which may come from a Secret. */
+const COMMAND = /((?<=: |^ {2})(?:sagong|kubectl)(?: [\w./@-]+(?![^\s,;]))+)/m;
 
 export function messageOf(
   { kind, name, answer }: ExplainedProblem,
@@ -30,7 +34,7 @@ export function messageOf(
     .flatMap(({ data = {} }) => Object.values(data))
     .map((value) => Buffer.from(value, "base64").toString());
   const explanation = explanationText(answer, { nodes: false }).slice(0, MASKED_LENGTH_MAX);
-  const cause = withoutMarkup(escapeText(maskSecrets(explanation, values))).trimEnd();
+  const cause = withoutMarkup(escapeText(maskExceptCommands(explanation, values))).trimEnd();
   const text = [`${namespace}: ${TITLES[kind]}`, FENCE, shorten(cause), FENCE].join("\n");
   // Slack and Mattermost read `text`. Discord reads the last two fields.
   return JSON.stringify({
@@ -41,6 +45,14 @@ export function messageOf(
     content: text,
     allowed_mentions: { parse: [] },
   });
+}
+
+/** A Secret may have an ordinary word such as `deploy`, and the advice must work as printed. */
+function maskExceptCommands(explanation: string, values: readonly string[]): string {
+  const mask = createSecretMask(values);
+  const [problem = "", ...advice] = explanation.split(ADVICE);
+  const parts = advice.join("").split(COMMAND);
+  return mask(problem) + parts.map((part, at) => (at % 2 === 0 ? mask(part) : part)).join("");
 }
 
 /** Slack reads `<!channel>` even in a code block, where the others would show `&lt;` undecoded. */
