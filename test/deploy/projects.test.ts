@@ -1,7 +1,9 @@
 /** Several Compose projects on two servers, with real pods. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { writeShellRoot } from "@sagong/node/testing";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { spawnDaemon } from "../support/spawn-daemon.js";
+import { WEBHOOK, WEBHOOK_URL } from "./journey/witnesses.js";
 import { hasSites, openSite, type Site } from "./support/site.js";
 
 const SERVE = { build: "../image", init: true, command: "httpd -f -p 3000 -h /www" };
@@ -9,11 +11,14 @@ const on = (server: string) => ({
   ...SERVE,
   deploy: { replicas: 1, placement: { constraints: [`node.hostname == ${server}`] } },
 });
+const DUMP = { dump: "wget -qO- http://web:3000/", restore: "cat >/data/page" };
 const PROJECTS = {
   shop: {
+    "x-backup": { repository: "/home/backups", environment: { RESTIC_PASSWORD: "secret" } },
+    volumes: { data: {} },
     services: {
       web: { ...on("b"), ports: ["80:3000"] },
-      db: { ...on("a"), expose: [3000] },
+      db: { ...on("a"), expose: [3000], volumes: ["data:/data"], "x-backup": DUMP },
       git: { ...on("a"), ports: ["3333:3000"], "x-publish": [3333] },
       host: { ...on("b"), network_mode: "host", command: "sleep 3600" },
     },
@@ -76,5 +81,41 @@ describe.skipIf(!hasSites())("projects on the same servers", () => {
     const { code, stdout } = await sagong("shop", "deploy", "why");
     expect(stdout).not.toContain("networkpolicy");
     expect(code).toBe(0);
+  });
+
+  it("saves a dump that reads from a service on the other server", async () => {
+    await site.servers.a.runOrThrow("mkdir /home/backups");
+    const allow = ["annotate", "nodes", "--all", "sagong.dev/backup-folders=/home/backups"];
+    await sagong("shop", ...allow, "--kubeconfig=.sagong-deploy/kubeconfig");
+    const { code, stdout, stderr } = await sagong("shop", "backup", "now");
+    expect(code === 0 ? "" : stdout + stderr).toBe("");
+  });
+
+  it("tells of a release that crashes after 20 s", async () => {
+    const file = `${site.project}/notifications`;
+    writeFileSync(file, "");
+    const [program, ...words] = [...site.laptop.prefix, process.execPath, "-e", WEBHOOK, file];
+    const webhook = spawnDaemon(program, words);
+    onTestFinished(() => void webhook.kill());
+    const { blog } = PROJECTS;
+    const near = { ...on("a"), command: "sh -c 'sleep 20; echo fatal: no luck; exit 3'" };
+    const next = {
+      ...blog,
+      services: { ...blog.services, near },
+      "x-notify": { webhook: WEBHOOK_URL },
+    };
+    writeFileSync(`${site.project}/blog/compose.yaml`, JSON.stringify(next));
+    expect((await sagong("blog", "deploy", "--yes")).stdout).toContain("Release 2 is live");
+
+    await expect
+      .poll(() => readFileSync(file, "utf8"), { timeout: 120_000 })
+      .toMatch(/"service-crashed".*"near".*exit code 3/);
+    const [ps, why] = await Promise.all([
+      sagong("blog", "deploy", "ps"),
+      sagong("blog", "deploy", "why"),
+    ]);
+    expect(ps.stdout).toMatch(/near .*restart.*exit code 3/);
+    expect(why.stdout).toMatch(/exit code 3[^]*fatal: no luck/);
+    expect(readFileSync(file, "utf8").match(/service-crashed/g)).toHaveLength(1);
   });
 });

@@ -10,7 +10,7 @@ export const MARKER = "marker7f3a9c";
 export const WEBHOOK_URL: string = `http://${LAPTOP_ADDRESS}:8099/${MARKER}`;
 
 const PROCESS_LIST_MS = 500;
-const WEBHOOK = `http.createServer(async (request, response) => {
+export const WEBHOOK = `http.createServer(async (request, response) => {
   fs.appendFileSync(process.argv[1], Buffer.concat(await request.toArray()) + "\\n");
   response.end();
 }).listen(8099)`;

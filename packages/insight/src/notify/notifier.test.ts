@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
+  EVENTS,
   INGRESSES,
   LEASES,
   NAMESPACES,
@@ -10,6 +11,7 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   SECRETS,
+  STATEFUL_SETS,
 } from "@sagong/api";
 import {
   BACKUP,
@@ -18,6 +20,7 @@ import {
   deliveriesOf,
   NOTIFY_SECRET,
   RELEASE,
+  RELEASED_BY,
 } from "@sagong/api/extensions";
 import { microTimeText, timeText } from "@sagong/api/meta";
 import { ApiServer } from "@sagong/apiserver";
@@ -167,6 +170,88 @@ it("sends the failed releases of its own namespace, without secrets", async () =
   await client.create(SECRETS, { ...record, metadata: { namespace, name: "r" } });
   expect(await checkAfter()).toMatch(/"release-failed".*web crashes.*cannot call \*\*\*/);
   expect(await checkAfter()).toBe("");
+});
+
+/** Adds the service `web`. The result lets its container crash after a run of 20 s. */
+async function addService(
+  { client, clock }: Awaited<ReturnType<typeof openShop>>,
+  labels: Readonly<Record<string, string>> = { [RELEASED_BY]: namespace },
+) {
+  const template = {
+    metadata: { labels: { app: "web" } },
+    spec: { nodeName: "n", containers: [{ name: "web", image: "web" }] },
+  };
+  const { metadata } = await client.create(STATEFUL_SETS, {
+    metadata: { namespace, name: "web", labels },
+    spec: { selector: { matchLabels: { app: "web" } }, template },
+  });
+  const owner = { apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: metadata.uid };
+  const key = { namespace, name: "web-0" };
+  const ownerReferences = [{ ...owner, controller: true }];
+  await client.create(PODS, { metadata: { ...key, ownerReferences }, spec: template.spec });
+  let restartCount = 0;
+  return () => {
+    const [startedAt, finishedAt] = [timeText(clock.wallMs() - 20_000), timeText(clock.wallMs())];
+    const container = {
+      ...template.spec.containers[0],
+      ready: true,
+      restartCount: ++restartCount,
+      state: { running: { startedAt: finishedAt } },
+      lastState: { terminated: { exitCode: 3, startedAt, finishedAt } },
+    };
+    const status = { phase: "Running", containerStatuses: [container] };
+    return client.patch(PODS, key, { status }, STATUS);
+  };
+}
+
+it("sends the first crash of a released service, and another only after a quiet hour", async () => {
+  const shop = await openShop();
+  const crash = await addService(shop);
+  await crash();
+  expect(await shop.checkAfter()).toMatch(/^.*"service-crashed".*"web".*has crashed.*code 3.*$/);
+  expect(await shop.checkAfter(HOUR_MS / 2)).toBe("");
+  await crash();
+  expect([await shop.checkAfter(), await shop.checkAfter(HOUR_MS)]).toEqual(["", ""]);
+  await crash();
+  expect(await shop.checkAfter()).toContain("keeps crashing");
+});
+
+it("sends only the second crash of a workload that no release has made", async () => {
+  const shop = await openShop();
+  const crash = await addService(shop, {});
+  await crash();
+  expect(await shop.checkAfter()).toBe("");
+  await crash();
+  expect(await shop.checkAfter()).toContain("keeps crashing");
+});
+
+it("sends no crash for a container that has ended with its server", async () => {
+  const shop = await openShop();
+  const crash = await addService(shop);
+  await crash();
+  await shop.client.create(EVENTS, {
+    metadata: { namespace: "default", name: "start" },
+    involvedObject: { kind: "Node", name: "n", uid: "n" },
+    reason: "Starting",
+    lastTimestamp: timeText(shop.clock.wallMs()),
+  });
+  expect(await shop.checkAfter()).toBe("");
+});
+
+it("sends no crash during a release, but after a killed one", async () => {
+  const shop = await openShop();
+  const crash = await addService(shop);
+  const release = { number: 1, project: "shop", state: "pending", author: "ann", startedAt: "" };
+  const stringData = { summary: JSON.stringify(release) };
+  await shop.client.create(SECRETS, {
+    metadata: { namespace, name: "r" },
+    type: RELEASE,
+    stringData,
+  });
+  await crash();
+  expect([await shop.checkAfter(), await shop.checkAfter(HOUR_MS / 2)]).toEqual(["", ""]);
+  await crash();
+  expect(await shop.checkAfter()).toContain("keeps crashing");
 });
 
 it("sends a failed backup, and later an overdue one", async () => {

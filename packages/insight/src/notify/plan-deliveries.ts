@@ -5,6 +5,7 @@ import type { Answer } from "../why/answer.js";
 export interface Problem {
   readonly kind:
     | "release-failed"
+    | "service-crashed"
     | "backup-overdue"
     | "certificate-expiring"
     | "server-lost"

@@ -1,4 +1,4 @@
-/** Finds the failed releases, missing backups and expiring certificates of one namespace. Pure. */
+/** Finds the failed releases, crashes, missing backups and expiring certificates of one namespace. Pure. */
 import { GATEWAYS, INGRESSES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import {
   acmeRequestsOfGateway,
@@ -15,6 +15,7 @@ import type { Facts } from "../why/facts.js";
 import { explainAcme } from "../why/network/explain-acme.js";
 import { certificateState } from "../why/network/explain-certificate.js";
 import { withBackupState } from "../why/storage/explain-backups.js";
+import { findCrashes } from "./crash-problems.js";
 import type { Problem } from "./plan-deliveries.js";
 
 export interface Project {
@@ -23,6 +24,8 @@ export interface Project {
   readonly secrets: readonly Stored<Secret>[];
 }
 
+/** An unfinished release of this age no longer holds back messages about crashes. */
+const RELEASE_MS = 600_000;
 const EXPIRING_MS = 14 * 24 * 3_600_000;
 /** Limit for short-lived certificates. Their renewal begins earlier. */
 const EXPIRING_SHARE = 1 / 4;
@@ -33,6 +36,7 @@ export function findProjectProblems(facts: Facts, project: Project): readonly Pr
   return [
     ...(name === undefined ? [] : [{ kind: "test", name, answer } as const]),
     ...findFailedReleases(project),
+    ...findReleasedCrashes(facts, project),
     ...findMissingBackups(facts, project),
     ...project.secrets.flatMap((secret) => findExpiry(facts, secret) ?? []),
   ];
@@ -56,6 +60,18 @@ function findFailedReleases({ webhook, secrets }: Project): readonly Problem[] {
     );
     return [{ kind: "release-failed", name: String(number), answer }];
   });
+}
+
+/** A release reports the crash of one of its new pods itself, unless its command was killed. */
+function findReleasedCrashes(facts: Facts, { namespace, secrets }: Project): readonly Problem[] {
+  const isReleasing = secrets.some((secret) => {
+    const { state } = (secret.type === RELEASE && releaseSummaryOf(secret)) || {};
+    const ageMs = facts.nowMs - Date.parse(secret.metadata.creationTimestamp ?? "");
+    return (state === "pending" || state === "reverting") && ageMs < RELEASE_MS;
+  });
+  return findCrashes(facts, namespace).map((one) =>
+    isReleasing ? { ...one, answer: undefined } : one,
+  );
 }
 
 function findMissingBackups(facts: Facts, { namespace }: Project): readonly Problem[] {

@@ -58,10 +58,14 @@ export function readProblems(
   );
 }
 
-/** Keeps other namespaces out of the explanations, except for heartbeats and the ACME settings. */
+/** Keeps other namespaces out of the explanations, except for nodes and the ACME settings. */
 async function readWithin(namespace: string, question: Question, calls: ApiCalls): Promise<Reply> {
-  if (question.kind === "events" && question.about.metadata.namespace === namespace)
-    return { kind: "objects", items: await objectEvents({ calls }, question.about) };
+  if (question.kind === "events") {
+    const { about } = question;
+    // The events of a node tell a reboot from a crash.
+    if (about.metadata.namespace !== namespace && about.kind !== NODES.kind) return REFUSED;
+    return { kind: "objects", items: await objectEvents({ calls }, about) };
+  }
   if (question.kind === "list" && question.namespace === namespace) {
     const { resource, fieldSelector, labelSelector } = question;
     const list = await ifFound(calls.list(resource, { namespace, fieldSelector, labelSelector }));

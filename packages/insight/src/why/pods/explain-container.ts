@@ -5,6 +5,7 @@ import {
   isSentImage,
   isStopRequested,
   restartPolicyOf,
+  RELEASED_BY,
   RUN_REQUEST,
 } from "@sagong/api/extensions";
 import type {
@@ -46,7 +47,7 @@ import { explainSentImage } from "./explain-sent-image.js";
 import { explainSetup } from "./explain-setup.js";
 import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
 import { imageHelp, isRegistryUnreachable } from "./image-help.js";
-import { templateHelp } from "./pod-template.js";
+import { podTemplate, templateHelp } from "./pod-template.js";
 import { canKillContainer, portHelp } from "./port-help.js";
 import { probeResponseText, probeHelp, probeText, slowStartHelp } from "./probe-text.js";
 import { crashTimes, recentChanges } from "./recent-change.js";
@@ -117,7 +118,7 @@ export function explainContainer(facts: Facts, placed: LocatedContainer): Answer
   if (waiting) return undefined;
   if (!status?.state?.running) return undefined;
   // Between two crashes, a container is ready or fails its probe. The crash is the cause of both.
-  if (last && isCrashLooping(facts, status) && !endedWithNode(facts, placed))
+  if (last && isCrashLooping(facts, placed.pod, status) && !endedWithNode(facts, placed))
     return explainCrash(facts, placed, last);
   if (!status.ready) {
     const isFirst = placed.container === placed.pod.spec?.containers[0];
@@ -157,6 +158,8 @@ function withSetup(setup: Answer | undefined, changes: readonly Answer[]): Pick<
 const MISSING_COMMAND =
   "add `command: [program, …]` to the container, in the chart's template where a chart has made it";
 const OFTEN_MS = 600_000;
+/** Maximum time for which a single crash is a problem. */
+const FIRST_CRASH_MS = 120_000;
 /**
  * Minimum time after which a container counts as stable. Timestamps only have seconds, and a
  * program may need some time before it fails.
@@ -165,25 +168,32 @@ const SETTLED_MS = 5_000;
 
 /**
  * Whether the container is in a crash loop. False once the current run has lasted twice as long as
- * the run that crashed.
+ * the run that crashed. Many programs crash once at their start, so the first crash only counts
+ * for a workload of `sagong deploy`, whose release has seen it start.
  */
 function isCrashLooping(
   facts: Facts,
+  pod: Stored<Pod>,
   { restartCount, state, lastState }: ContainerStatus,
 ): boolean {
-  const { startedAt = "", finishedAt = "" } = lastState?.terminated ?? {};
+  const { startedAt = "", finishedAt = "", exitCode } = lastState?.terminated ?? {};
   const ranMs = Date.parse(finishedAt) - Date.parse(startedAt);
   const runsMs = facts.nowMs - Date.parse(state?.running?.startedAt ?? "");
   if (runsMs >= Math.max(SETTLED_MS, 2 * ranMs)) return false;
-  return restartCount > 1 && facts.nowMs - Date.parse(finishedAt) < OFTEN_MS;
+  const agoMs = facts.nowMs - Date.parse(finishedAt);
+  if (restartCount > 1) return agoMs < OFTEN_MS;
+  const isFresh = exitCode !== 0 && agoMs < FIRST_CRASH_MS;
+  return isFresh && podTemplate(facts, pod)?.workload.metadata.labels?.[RELEASED_BY] !== undefined;
 }
 
 /**
  * Whether the container ended because its node was stopped. This is not an error of the container.
  */
-function endedWithNode(facts: Facts, { pod, status }: LocatedContainer): boolean {
+export function endedWithNode(facts: Facts, { pod, status }: LocatedContainer): boolean {
   const name = pod.spec?.nodeName ?? "";
-  const endedMs = Date.parse(status?.lastState?.terminated?.finishedAt ?? "");
+  const endedMs = Date.parse(
+    (status?.state?.terminated ?? status?.lastState?.terminated)?.finishedAt ?? "",
+  );
   // Node agents record events about themselves with the node's name as the UID.
   const told = facts.events({ kind: "Node", metadata: { name, uid: name } });
   return told.some((event) => event.reason === "Starting" && timeOf(event) >= endedMs);
@@ -300,6 +310,8 @@ function crashVerdict({ pod, status }: LocatedContainer, isCrash: boolean): stri
   const hasEnded = status?.state?.terminated !== undefined;
   if (hasEnded && restartPolicyOf(pod) !== undefined) return "has failed and does not restart";
   if (hasEnded && pod.spec?.restartPolicy === "Never") return "has failed";
+  if (status?.state?.running && status.restartCount === 1)
+    return isCrash ? "has crashed" : "has restarted";
   return `${VERDICTS.repeating} ${isCrash ? "crashing" : "restarting"}`;
 }
 
