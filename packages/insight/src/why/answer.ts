@@ -46,6 +46,8 @@ export interface Answer {
   readonly causes?: readonly Answer[];
   /** The change that the answer is about, so that a program can offer to undo it. */
   readonly change?: ReversibleChange;
+  /** Whether the answer only reports a change, although it has no `change` to undo. */
+  readonly isHistory?: boolean;
   /** Whether nothing proves that this is the cause. A change may just have happened earlier. */
   readonly isGuess?: boolean;
   /**
@@ -97,7 +99,8 @@ export function firstCause(answer: Answer): Answer {
  * Whether the answer only reports a change. A problem may name a change, too: "needs secret/keys,
  * which ann deleted".
  */
-export function isChange({ change, field, about }: Answer): boolean {
+export function isChange({ change, field, about, isHistory }: Answer): boolean {
+  if (isHistory) return true;
   return change !== undefined && field === undefined && about.endsWith(`/${change.name}`);
 }
 

@@ -3,6 +3,7 @@ import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { changedFields } from "@sagong/api/patch";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
+import { groupIncidents } from "../../status/incidents.js";
 import type { PastChange } from "../questions.js";
 import { object } from "../testing/given-objects.js";
 import { explainFirstObject } from "../testing/why-of.js";
@@ -38,11 +39,17 @@ function change(name: string, more: Partial<PastChange> = {}): PastChange {
 }
 
 /** Causes of a crash after `changes`, with their solutions. */
-function explainCrashCauses(
+function explainCrashCauses(...given: Parameters<typeof explainCrash>) {
+  const { causes } = explainCrash(...given);
+  return causes?.map(({ about, text, help }) => [`${about} ${text}`, ...(help ?? [])]);
+}
+
+function explainCrash(
   changes: Readonly<Record<string, readonly PastChange[]>>,
   events: readonly Event[] = [],
   hasWorkload = false,
   annotations: Readonly<Record<string, string>> = {},
+  log: readonly string[] = [],
 ) {
   const envFrom = [{ configMapRef: { name: "settings" } }, { secretRef: { name: "key" } }];
   const pod = podOf("web", { spec: { nodeName: "a", containers: [{ name: "main", envFrom }] } });
@@ -53,11 +60,11 @@ function explainCrashCauses(
   const ownerReferences = hasWorkload ? [ownerOf("ReplicaSet")] : [];
   const metadata = { ...pod.metadata, ownerReferences, annotations };
   const crashed = { apiVersion: "v1", kind: "Pod", ...pod, metadata, status };
-  const answer = explainFirstObject(PODS, {
+  return explainFirstObject(PODS, {
     objects: [crashed, NODE, ...SOURCES, ...events, ...(hasWorkload ? WORKLOAD : [])],
     changes,
+    log,
   });
-  return answer.causes?.map(({ about, text, help }) => [`${about} ${text}`, ...(help ?? [])]);
 }
 
 it("reports the change before a crash, its author, and how to undo it", () => {
@@ -209,4 +216,16 @@ it("advises correcting the Compose file, and hides the annotations derived from 
   expect(
     explainCrashCauses({ settings: [change("url")] }, [], true, annotations)?.flat(),
   ).toContain(advice);
+});
+
+it.each([
+  ["a Compose file", [], { "sagong.dev/revision": "b" }],
+  ["a corrected object", [change("url", { revision: 9, ms: Date.parse(FAILED) + 1_000 })], {}],
+])("an incident names the crash, not only the change of %s", (_, later, annotations) => {
+  const changes = { settings: [change("url"), ...later] };
+  const answer = explainCrash(changes, [], true, annotations, ["cannot open data.url: new"]);
+  expect(answer.causes?.[0]?.isGuess).toBeUndefined();
+  expect(groupIncidents([answer])).toMatchObject([
+    { cause: { exitCode: 1, causes: [{ about: "configmap/settings" }] } },
+  ]);
 });

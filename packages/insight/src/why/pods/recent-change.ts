@@ -129,10 +129,11 @@ export function recentChanges(
       problemAnswer(nameOf("pod", pod), `got new files from sagong dev ${when}: ${update.files}`),
     ];
   }
-  return named.map((suspect) => ({
-    ...describeSuspect(facts, pod, { ...times, suspect }),
-    ...(!proven && { isGuess: true }),
-  }));
+  return named.map((suspect) => {
+    const answer = describeSuspect(facts, pod, { ...times, suspect });
+    if (!proven) return { ...answer, isGuess: true };
+    return answer.change ? answer : { ...answer, isHistory: true };
+  });
 }
 
 function describeSuspect(
