@@ -8,8 +8,8 @@ import { writeJson } from "../lib/write-json.mjs";
 const HELP = `npm run verify -- deploy [--verbose] [--json FILE] [STEP …]
 
   Deploys PostgreSQL, a migration, an API and nginx to bare servers with Debian 11, 12 and 13, made of namespaces.
-  Then it releases under load, breaks releases, restarts and loses servers, and upgrades from the last release.
-  Each step prints its figures. Needs Linux, root and \`npm run tools\`. Takes about half an hour.
+  Then it releases under load, breaks releases, restarts, removes and loses servers, and upgrades from the last release.
+  Each step prints its figures. Needs Linux, root and \`npm run tools\`. Takes about 45 minutes.
 
   STEP       a name from test/deploy/journey/steps.ts (default: all but year-…). The first step of its journey always runs
   year       year-1 to year-10: generated histories of 20 steps, as in simulate-year. They take hours

@@ -18,6 +18,7 @@ export { claimDataDir } from "./layout/claim-data-dir.js";
 export { claimPodRange } from "./layout/claim-pod-range.js";
 export {
   readMachineRecord,
+  readRecord,
   recordedSimulatedNodes,
   readNodeCount,
   recordedMembers,

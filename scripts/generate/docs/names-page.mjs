@@ -44,6 +44,7 @@ release released-by | label | deploy | the number of a release's Secret; the pro
 template-digest | pod | deploy | tells new pods from old ones
 notified notify-test | Secret | Sagong, deploy | the deliveries to a webhook; a request for a test message
 rehearsal-of | label of a Namespace | backup | the namespace whose restore is rehearsed
+ssh-destination | Node | deploy | [the server for ssh](operate/servers.md#access)
 kept-images | Namespace | deploy | images that nodes must keep
 expire-images | Namespace | deploy | nodes remove the other sent images
 configuration | workload, pod | Sagong | digest of the ConfigMaps and Secrets in use
@@ -54,7 +55,7 @@ simulated | label and taint of a Node | Sagong | marks a simulated node
 tunnel wireguard-key | Node | node | [tunnels between machines](operate/encryption.md)
 simulated-settings | Node | Sagong | the last settings of a simulated node
 machine certificates | Node | Sagong | the machine's id; the serial numbers of its certificates
-restart restarting restarted restart-failed | Node | Sagong | request and progress of a machine's restart
+restart restarting restarted restart-failed service-restart | Node | Sagong | request and progress of a machine's restart
 leave left | Node | Sagong | request and end of a machine's removal
 objects | extension of a kubeconfig | Sagong | address of the gRPC object service
 ssh | extension of a kubeconfig | Sagong | servers through which commands reach a closed API

@@ -1,14 +1,28 @@
 /** Restarts of the service, and reboots of the servers. */
 import assert from "node:assert/strict";
 import type { TestServer } from "../support/test-server.js";
-import { listContainers, seconds, type Step, waitUntilHealthy } from "./journey.js";
-import { describeVisits, withVisitors } from "./visitors.js";
+import { listContainers, sagongOrThrow, seconds, type Step, waitUntilHealthy } from "./journey.js";
+import { describeVisits, expectNoFailure, withVisitors } from "./visitors.js";
 
 export const serviceRestarts: Step = async (journey) => {
   const before = await listContainers(journey);
-  const text = await disturb((server) => server.runOrThrow("systemctl restart sagong"))(journey);
+  const { visits } = await withVisitors(journey, async () => {
+    for (const server of journey.servers) {
+      await server.runOrThrow("systemctl restart sagong");
+      await waitUntilHealthy(journey);
+    }
+  });
   assert.deepEqual(await listContainers(journey), before);
-  return `all ${before.length} containers kept running; ${text}`;
+  return `all ${before.length} containers kept running; ${expectNoFailure(visits)}`;
+};
+
+export const upgradeUnderLoad: Step = async (journey) => {
+  const { result, visits } = await withVisitors(journey, async () => {
+    const { ms } = await sagongOrThrow(journey, ["deploy", "--yes", "--upgrade-servers"]);
+    await waitUntilHealthy(journey);
+    return ms;
+  });
+  return `the upgrade took ${seconds(result)}; ${expectNoFailure(visits)}`;
 };
 
 export const singleReboots: Step = disturb((server) => server.reboot());

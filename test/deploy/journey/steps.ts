@@ -15,9 +15,11 @@ import {
 import { confirmedRows, hiddenSecrets, notifications, uninstall } from "./final-checks.js";
 import { firstRelease } from "./first-release.js";
 import type { Journey, Step } from "./journey.js";
+import { lostMajority, restoreOnNewServers, shrinkAndGrow } from "./leaving-servers.js";
 import { destroyedDatabase, replacedServer, switchedOffServer } from "./lost-servers.js";
+import { ownFirewall } from "./own-firewall.js";
 import { oneLineRelease, releasesUnderLoad } from "./releases-under-load.js";
-import { commonReboot, serviceRestarts, singleReboots } from "./restarts.js";
+import { commonReboot, serviceRestarts, singleReboots, upgradeUnderLoad } from "./restarts.js";
 import { closedServers } from "./strangers.js";
 import { upgrade } from "./upgrade.js";
 
@@ -35,15 +37,20 @@ const STEPS: Readonly<Record<string, Step>> = {
   "one-full-disk": oneFullDisk,
   "full-disks": fullDisks,
   "service-restarts": serviceRestarts,
+  "upgrade-under-load": upgradeUnderLoad,
   "single-reboots": singleReboots,
   "common-reboot": commonReboot,
   "switched-off-server": switchedOffServer,
   "destroyed-database": destroyedDatabase,
   "replaced-server": replacedServer,
+  "shrink-and-grow": shrinkAndGrow,
+  "lost-majority": lostMajority,
   "still-closed": closedServers,
   "confirmed-rows": confirmedRows,
   notifications,
   "hidden-secrets": hiddenSecrets,
+  "own-firewall": ownFirewall,
+  "restore-on-new-servers": restoreOnNewServers,
   uninstall,
 };
 

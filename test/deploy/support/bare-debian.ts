@@ -14,7 +14,7 @@ export type DebianVersion = keyof typeof SUITES;
 const CACHE = "/var/cache/sagong-tests";
 const BUILD_MS = 900_000;
 const OFFERED =
-  "attr ca-certificates conntrack containernetworking-plugins iproute2 iptables kmod libatomic1 nftables restic runc wireguard-tools";
+  "attr ca-certificates conntrack containernetworking-plugins iproute2 iptables kmod libatomic1 nftables restic runc ufw wireguard-tools";
 /** These units would change the real machine's kernel, or start work at a random time. */
 const MASKED =
   "apt-daily.timer apt-daily-upgrade.timer console-getty.service getty.target systemd-binfmt.service systemd-modules-load.service systemd-sysctl.service";

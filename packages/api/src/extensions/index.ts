@@ -181,7 +181,9 @@ export {
   HEARTBEAT_TIMEOUT,
   heartbeatTimeoutError,
   heartbeatTimeoutMs,
+  SERVICE_RESTART,
 } from "./deploy/heartbeat-timeout.js";
+export { SSH_DESTINATION } from "./deploy/ssh-destination.js";
 export { releasePartOf } from "./deploy/release-parts.js";
 export {
   RELEASE,

@@ -40,6 +40,7 @@ export {
 export { currentRelease, isUnfinished, type Release } from "./release/release.js";
 export { listReleases } from "./release/release-store.js";
 export { rollBack } from "./release/roll-back.js";
+export { removeFromProject } from "./removal/remove-from-project.js";
 export { serveTunnel } from "./servers/serve-tunnel.js";
 export { readServerList, serverListPath } from "./servers/server-list.js";
 export type { Target } from "./servers/open-target.js";

@@ -121,10 +121,8 @@ export function checkMachine({ single, encrypt }: MachineFlags): void {
 export function forceNewClusterOption(): Option {
   return new Option(
     "--force-new-cluster",
-    "continue with this machine alone, if most of the others are lost for good; use it once",
-  )
-    .default(false)
-    .conflicts("service"); // A service would repeat it at every start.
+    "continue with this machine alone, if most of the others are lost for good; use it once. With --service, restart the existing service once in this way",
+  ).default(false);
 }
 
 /** The flag has the same name as in kubeadm. */

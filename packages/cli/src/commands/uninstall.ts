@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { seededRandom } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import { Nftables } from "@sagong/network/nftables";
+import { closeDetour, Nftables } from "@sagong/network/nftables";
 import { removeTables } from "@sagong/network/proxy";
 import { removeNode } from "@sagong/node";
 import { defaultStoreFolder } from "@sagong/node/images";
@@ -17,6 +17,7 @@ import {
   POD_SHUTDOWN_MS,
   readMachineRecord,
   readProtection,
+  readRecord,
   removeFirewall,
   removeOwnFiles,
 } from "@sagong/orchestrator/parts";
@@ -113,6 +114,7 @@ async function removeLeftovers(dataDir: string, { err }: Io): Promise<void> {
   const around = { clock, logger, random: seededRandom(randomSeed()) };
   for (const node of [dataDir, join(dataDir, "node")])
     await removeNode({ dataDir: node, graceMsMax: POD_SHUTDOWN_MS }, around);
+  if (readRecord(dataDir)?.publicPorts) await closeDetour();
   for (const [table, port] of Object.entries(PROXY_TABLES))
     if (await isPortFree(port)) await removeTables(new Nftables(), table);
 }

@@ -4,13 +4,15 @@ import {
   type DeployFlags,
   deployProject,
   knownTarget,
+  removeFromProject,
   testWebhook,
   withTarget,
 } from "@sagong/apps/deploy";
 import { type Command, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
-import { Command as Program } from "commander";
+import { Command as Program, Option } from "commander";
 import { createProgram } from "../command-line.js";
+import { collectUnsplit } from "../session/kubectl-flags.js";
 import { addAcmeFlags } from "./acme-flags.js";
 import { findMistypedVerb, findVerb, VERB_SUMMARIES } from "./find-verb.js";
 import { addReleaseFlags } from "./release-flags.js";
@@ -22,6 +24,7 @@ Examples:
   sagong deploy
   sagong deploy --yes -f compose.yaml -f compose.production.yaml
   sagong deploy --environment staging
+  sagong deploy --remove c
   sagong deploy logs -f web`;
 
 export const deployCommand: Command = async (args, io) => {
@@ -49,6 +52,15 @@ export const deployCommand: Command = async (args, io) => {
     .option("--upgrade-servers", "first install this version of Sagong on all servers")
     .option("--secure", "close the ports of existing servers, and encrypt the traffic between them")
     .option("--replace <name>", "replace this dead server with the server that is the argument")
+    .addOption(
+      new Option(
+        "--remove <server>",
+        "only let this server leave: move its volumes, or give it up if it is lost; may be repeated",
+      )
+        .argParser(collectUnsplit)
+        .conflicts(["replace", "secure", "upgradeServers", "testWebhook", "kubeconfig", "context"]),
+    )
+    .option("--no-restore", "start with empty volumes on new servers, even if there are backups")
     .option("--test-webhook", "only let the cluster send a test message to the webhook of x-notify")
     .addHelpText("after", EXAMPLES);
   const visibleCommands = () =>
@@ -59,6 +71,15 @@ export const deployCommand: Command = async (args, io) => {
   if (verb) return verb(split.args, io);
   return runWithAdvice({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];
+    const { remove } = program.opts<{ readonly remove?: readonly string[] }>();
+    if (remove) {
+      if (servers.length > 0)
+        throw new CommandError(
+          `--remove: expected one flag for each server, got ${servers.join(" ")} without one`,
+        );
+      await removeFromProject(remove, flags, context);
+      return EXIT_OK;
+    }
     if (program.getOptionValue("testWebhook")) {
       if (servers.length > 0)
         throw new CommandError(`--test-webhook: expected no server, got ${servers.join(" ")}`);

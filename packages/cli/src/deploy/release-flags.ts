@@ -1,3 +1,4 @@
+/** The flags that all commands about a deployed project share. */
 import { TIMEOUT_MS } from "@sagong/apps/project";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { parseDurationFlag } from "../command-line.js";
@@ -29,6 +30,10 @@ export function addDeployedProjectFlags(program: Program, ...taken: readonly str
       parseEnvironment,
     )
     .option(`${short("-n")}--namespace <name>`, "namespace (default: the name of the project)")
+    .option(
+      "--via <server>",
+      "reach the project's servers through this one, such as root@example.com; it is remembered",
+    )
     .option(
       "--kubeconfig <file>",
       "kubeconfig file (default: the project's servers, or else as for sagong get)",

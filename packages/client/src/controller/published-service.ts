@@ -115,6 +115,14 @@ export class PublishedService implements Controller {
     return this.#services.get(this.#key);
   }
 
+  /** The addresses at which this component serves on other ready nodes. */
+  get otherAddresses(): readonly string[] {
+    if (this.#place === undefined || this.service === undefined) return [];
+    return this.#otherNodesSlices(sliceOf(this.service, this.#options, this.#place))
+      .flatMap(({ endpoints }) => endpoints ?? [])
+      .flatMap(({ addresses, conditions }) => (conditions?.ready ? addresses : []));
+  }
+
   /** Starts the controller. Nothing is published before `setAddress` has been called. */
   start(): void {
     this.#hasStarted = true;

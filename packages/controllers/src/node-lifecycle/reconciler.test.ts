@@ -108,6 +108,17 @@ describe("NodeLifecycleController", () => {
     expect(await getReadyStatus("node-2")).toBe("True");
   });
 
+  it("a node whose service restarts keeps its traffic for the usual time", async () => {
+    const annotations = { "sagong.dev/heartbeat-timeout": "10s", "sagong.dev/service-restart": "" };
+    for (const name of ["node-1", "node-2"])
+      await cluster.client.patch(NODES, { name }, { metadata: { annotations } }, { type: "merge" });
+    const pod = await runPod("db", "node-1");
+    for (let i = 0; i < 15; i++) await advanceTime(2_000, "node-2");
+    expect(isReady(await getPod(pod))).toBe(true);
+    for (let i = 0; i < 15; i++) await advanceTime(2_000, "node-2");
+    expect(isReady(await getPod(pod))).toBe(false);
+  });
+
   it("missed heartbeats make a node Unknown and tainted, and its pods not ready", async () => {
     const lost = await runPod("lost", "node-1", unreachableFor(300));
     const kept = await runPod("kept", "node-2", unreachableFor(300));

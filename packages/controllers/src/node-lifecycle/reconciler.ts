@@ -4,7 +4,7 @@
  * eviction-rate-limiter.ts allows. plan.ts contains the decisions.
  */
 import { LEASES, NODES, PODS, type Stored } from "@sagong/api";
-import { heartbeatTimeoutMs } from "@sagong/api/extensions";
+import { heartbeatTimeoutMs, SERVICE_RESTART } from "@sagong/api/extensions";
 import type { Node, ObjectReference } from "@sagong/api/gen/core-v1";
 import type { Timer } from "@sagong/base";
 import {
@@ -185,7 +185,8 @@ export class NodeLifecycleController implements Controller {
     const lease = this.#leases.get(`${LEASE_NAMESPACE}/${node.metadata.name}`);
     const nowMs = this.#context.clock.monotonicMs();
     const silentMs = this.#heartbeats.silentMs(node, lease, nowMs);
-    const timeoutMs = heartbeatTimeoutMs(node);
+    const isRestarting = node.metadata.annotations?.[SERVICE_RESTART] !== undefined;
+    const timeoutMs = isRestarting ? undefined : heartbeatTimeoutMs(node);
     const isLate =
       timeoutMs !== undefined && this.#shortTimeouts.isExceeded({ silentMs, timeoutMs }, nowMs);
     return { node, silentMs, graceMs: isLate ? timeoutMs : this.#options.graceMs };

@@ -39,6 +39,8 @@ export interface OpenIngress {
   /** The service of the ingress. It is only published after its `start`. */
   readonly service: PublishedService;
   readonly annotations: IngressAnnotations;
+  /** Whether a route depends on the client's address. */
+  readonly checksClients: () => boolean;
   /** Resolves when the routes are known. Until then every response has the status 503. */
   synced(signal: AbortSignal): Promise<void>;
   /** Closes the other parts. Called after the server was closed. */
@@ -114,6 +116,7 @@ export function openIngress(
     server,
     service,
     annotations: routes.annotations,
+    checksClients: () => routes.table?.checksClients ?? false,
     synced: async (signal) => {
       const api = await discoverGatewayApi(context, signal);
       if (api) {

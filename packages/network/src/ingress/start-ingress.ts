@@ -3,11 +3,12 @@
  * the folder `routes` make the routing decisions. The folder `http` carries them out.
  */
 import { networkInterfaces } from "node:os";
-import { errorText } from "@sagong/base";
+import { errorText, sleep } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
+import { closeDetour, openDetour } from "../nftables/port-detour.js";
 import { createDefaultPair } from "./http/certificates.js";
 import { IngressStatus } from "./ingress-status.js";
-import { openIngress } from "./open-ingress.js";
+import { type OpenIngress, openIngress } from "./open-ingress.js";
 import type { Entry } from "./routes/route.js";
 import { IngressWorkers } from "./workers/ingress-workers.js";
 import type { WorkerProgram } from "./workers/worker-process.js";
@@ -18,6 +19,10 @@ export const INGRESS_DEFAULTS = {
   httpsPort: 10_443,
   graceMs: 5_000,
 } as const;
+
+/** Maximum time for clients to leave their connections to the public ports. */
+const LEAVE_MS = 3_000;
+const LEAVE_POLL_MS = 500;
 
 export interface IngressOptions {
   /**
@@ -87,9 +92,13 @@ export async function startIngress(
   const workers = program
     ? new IngressWorkers(server, { program, defaultPair, graceMs }, { clock, logger })
     : undefined;
+  const hasDetour = listensLate && publicHosts !== undefined;
+  const warn = (error: unknown): void =>
+    logger.warn("cannot change the detour of ports 80 and 443", { error: errorText(error) });
   const start = async (): Promise<void> => {
     await parts.synced(closing.signal);
     if (listensLate) await server.listen();
+    if (hasDetour && !closing.signal.aborted) await closeDetour().catch(warn);
     service.start();
     status.start();
     workers?.start();
@@ -109,12 +118,28 @@ export async function startIngress(
       for (const port of server.openPorts) {
         if (!port.isExtra) port.server.on("connection", () => service.recordUse());
       }
-      await service.withdraw();
+      const diverted = hasDetour ? divertClients(parts, workers).catch(warn) : undefined;
+      await Promise.all([service.withdraw(), diverted]);
       await Promise.all([workers?.close(), server.close(graceMs)]);
       await status.close();
       await parts.close();
     },
   };
+}
+
+/** Closing an idle connection could cross a request, so active clients are asked to leave first. */
+async function divertClients(
+  { server, service, context, checksClients }: OpenIngress,
+  workers: IngressWorkers | undefined,
+): Promise<void> {
+  const ports = server.publicPorts;
+  if (ports.length === 0) return;
+  // A neighbour sees this machine as the client, and a list of private ranges would admit it.
+  await openDetour({ ports, neighbours: checksClients() ? [] : service.otherAddresses });
+  if (workers) workers.shedAllConnections();
+  else server.shedConnections(1);
+  for (let ms = 0; ms < LEAVE_MS && (ms === 0 || server.connections > 0); ms += LEAVE_POLL_MS)
+    await sleep(context.clock, LEAVE_POLL_MS);
 }
 
 /**

@@ -9,6 +9,8 @@ export interface MajorityWatchDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly say: (sentence: string) => void;
+  /** Whether systemd runs this machine. */
+  readonly isService: boolean;
 }
 
 const POLL_MS = 5_000;
@@ -16,8 +18,8 @@ const ANSWER_MS = 2_000;
 
 /** Starts watching this machine's store member. Returns the function that stops the watch. */
 export function watchQuorum(
-  { members: [own], storePkiDir, machine = "", hasRun }: ClusterLayout,
-  { clock, logger, say }: MajorityWatchDependencies,
+  { members: [own], storePkiDir, machine = "" }: ClusterLayout,
+  { clock, logger, say, isService }: MajorityWatchDependencies,
 ): () => Promise<void> {
   const closing = new AbortController();
   const { signal } = closing;
@@ -34,8 +36,7 @@ export function watchQuorum(
     const others = members.filter(({ name }) => name !== machine);
     const answering = await findReachableMembers(others, { storePkiDir, clock });
     const missing = others.filter((member) => !answering.includes(member));
-    const command = hasRun ? "join" : "init";
-    return missing.length === 0 ? undefined : lostQuorumMessage(members, { missing, command });
+    return missing.length === 0 ? undefined : lostQuorumMessage(members, { missing, isService });
   };
   const watch = async (): Promise<void> => {
     let last: string | undefined;
@@ -69,8 +70,11 @@ export function lostQuorumMessage(
   members: readonly Pick<Member, "isLearner">[],
   {
     missing,
-    command,
-  }: { readonly missing: readonly Pick<Member, "name" | "peerUrls">[]; readonly command: string },
+    isService,
+  }: {
+    readonly missing: readonly Pick<Member, "name" | "peerUrls">[];
+    readonly isService: boolean;
+  },
 ): string {
   const voters = members.filter(({ isLearner }) => !isLearner).length;
   const names = missing
@@ -79,8 +83,11 @@ export function lostQuorumMessage(
         `${name} (${URL.canParse(url) ? new URL(url).hostname : url})`,
     )
     .toSorted();
+  const advice = isService
+    ? "continue with this machine alone: sagong init --service --force-new-cluster"
+    : "stop this machine, and repeat its command once with --force-new-cluster";
   return (
     `Waiting for ${names.join(" and ")}: the control plane needs ${Math.floor(voters / 2) + 1} of its ${voters} machines. ` +
-    `Start them, or check the network to them. If they are lost for good, stop this machine and continue with it alone: sagong ${command} --force-new-cluster`
+    `Start them, or check the network to them. If they are lost for good, ${advice}`
   );
 }

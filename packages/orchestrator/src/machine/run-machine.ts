@@ -4,9 +4,11 @@
  * to requests from the cluster.
  */
 import { join } from "node:path";
-import { anySignal, delay, seededRandom, untilAborted } from "@sagong/base";
+import { NODES } from "@sagong/api";
+import { SERVICE_RESTART } from "@sagong/api/extensions";
+import { anySignal, delay, errorText, seededRandom, untilAborted } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
-import { exitOnRestart } from "@sagong/base/terminal";
+import { exitOnRestart, isRestart, RESTART_VARIABLE } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
 import { ApiBalancer, startServerDiscovery, readServers } from "@sagong/network/balancer";
 import { saveBackup } from "../backup/save-backup.js";
@@ -47,6 +49,7 @@ export async function runMachine(
   // for the store forever.
   const removal = new AbortController();
   const signal = anySignal([dependencies.signal, removal.signal]);
+  const isService = RESTART_VARIABLE in dependencies.env;
   if (isSingle) exitOnRestart(dependencies.signal);
   const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
   const cluster = await run(layout, {
@@ -64,16 +67,40 @@ export async function runMachine(
     // Commands that follow the start find the control plane by the role of its nodes.
     if (tasks) await untilAborted(tasks.registered, signal);
     if (isAlone) await removeLostMachines(layout, dependencies);
+    if (isService) await markRestart(layout, null, dependencies);
   } catch (error) {
     await cluster.close();
     throw error;
   }
   const endBackups = await startMachineBackups(layout, dependencies);
   const close = async (): Promise<void> => {
+    if (isRestart(dependencies.signal)) await markRestart(layout, "", dependencies);
     await endBackups();
     await cluster.close();
   };
   return { ...cluster, lost: tasks?.removed, close };
+}
+
+const MARK_MS = 5_000;
+
+/** Keeps the cluster from giving up the pods while their agent is away. `null` ends this. */
+async function markRestart(
+  { kubeconfig, machine: name = "" }: ClusterLayout,
+  value: "" | null,
+  { clock, progress }: Pick<ClusterDependencies, "clock" | "progress">,
+): Promise<void> {
+  const { client } = connectAsAdmin(kubeconfig, clock);
+  const limit = new AbortController();
+  const timer = clock.schedule(MARK_MS, () => limit.abort(new Error("no answer in time")));
+  const patch = { metadata: { annotations: { [SERVICE_RESTART]: value } } };
+  try {
+    await client.patch(NODES, { name }, patch, { type: "merge", signal: limit.signal });
+  } catch (error) {
+    progress.say(`Cannot change the node's annotation ${SERVICE_RESTART}: ${errorText(error)}`);
+  } finally {
+    timer.cancel();
+    await client.close();
+  }
 }
 
 /** Starts the machine's automatic backups, if it has any. Returns the function that ends them. */
@@ -127,7 +154,7 @@ interface MachineContext extends ClusterDependencies {
 
 async function startMachineServices(
   layout: ClusterLayout,
-  { clock, progress, parts, pki, id }: MachineContext,
+  { clock, env, progress, parts, pki, id }: MachineContext,
 ): Promise<BackgroundService & { readonly tasks: MachineTasks }> {
   const log = new LogFile(join(layout.logDir, "machine.log"), progress);
   const logger = streamLogger({ level: "info", clock, write: (text) => log.write(text) });
@@ -150,7 +177,7 @@ async function startMachineServices(
     { ...around, balancer, client },
   );
   const { say } = progress;
-  const endWatch = watchQuorum(layout, { clock, logger, say });
+  const endWatch = watchQuorum(layout, { clock, logger, say, isService: RESTART_VARIABLE in env });
   const closing = new AbortController();
   const ready = { clock, signal: closing.signal };
   const { restart } = parts;

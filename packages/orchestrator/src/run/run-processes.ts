@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { anySignal, formatCount, errorText, reportSlowWait } from "@sagong/base";
 import { isRestart } from "@sagong/base/terminal";
 import { makeStoreCertificates } from "@sagong/client/pki";
+import { closeDetour } from "@sagong/network/nftables";
 import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
 import { readMachineRecord, recordSuccessfulStart } from "../layout/cluster-record.js";
 import {
@@ -83,6 +84,8 @@ export async function runProcesses(
     // vain.
     const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
     await supervisor.stop(isLost ? [order.flat()] : order);
+    if (layout.machine !== undefined && layout.publicHosts && !isRestart(dependencies.signal))
+      await closeDetour().catch((error: unknown) => say(errorText(error)));
     await waitFor("the machine's services", companion?.close());
     await waitFor("the network namespace", namespace?.close());
   };

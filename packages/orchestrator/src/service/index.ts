@@ -1,4 +1,5 @@
 /** A machine's systemd service. */
+export { CONTINUE_SERVICE_ALONE } from "./continue-service.js";
 export {
   installService,
   isMachineFolder,

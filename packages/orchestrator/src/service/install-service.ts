@@ -6,6 +6,7 @@ import type { Io } from "@sagong/base/terminal";
 import { runTool } from "@sagong/network/nftables";
 import { readMachineRecord } from "../layout/cluster-record.js";
 import { ClusterError } from "../layout/options.js";
+import { CONTINUE_SERVICE_ALONE } from "./continue-service.js";
 import { dataDirOf, SERVICE, STOP_SECONDS, formatUnit } from "./systemd-unit.js";
 
 export interface ServiceOptions {
@@ -31,13 +32,22 @@ const SYSTEMCTL_MS = (STOP_SECONDS + 120) * 1_000;
 /** npx deletes the programs in such folders. */
 const PASSING_FOLDER = "/_npx/";
 
-/** Writes the unit and starts it. Rejects with `ClusterError`, and then leaves no unit behind. */
+/**
+ * Writes the unit and starts it. Rejects with `ClusterError`, and then leaves no unit behind.
+ * `--force-new-cluster` restarts the existing service instead, because a unit would repeat the flag.
+ */
 export async function installService(
   { words, dataDir }: ServiceOptions,
   { program, env }: Pick<Io, "program" | "env">,
   { unitDir = UNIT_DIR, run = runWithLongTimeout }: ServiceDependencies = {},
 ): Promise<string> {
   const path = join(unitDir, SERVICE);
+  if (words.includes("--force-new-cluster")) {
+    if (!existsSync(path))
+      throw new ClusterError(`--force-new-cluster with --service: expected ${path}, found none`);
+    await run("sh", ["-euc", CONTINUE_SERVICE_ALONE]);
+    return `${SERVICE} starts once with --force-new-cluster. See: journalctl --follow --unit ${SERVICE}\n`;
+  }
   if (program.some((word) => word.includes(PASSING_FOLDER))) {
     throw new ClusterError(
       "Cannot use --service with npx, which deletes the program later; run `npm install --global ./sagong-VERSION.tgz`, and then `sagong` without npx",

@@ -3,6 +3,8 @@ import { parseDurationMs } from "@sagong/base";
 import type { Node } from "../../gen/core-v1.js";
 
 export const HEARTBEAT_TIMEOUT = "sagong.dev/heartbeat-timeout";
+/** A machine sets this while its service restarts. Its pods then keep the usual grace period. */
+export const SERVICE_RESTART = "sagong.dev/service-restart";
 
 /** The minimum bounds the writes of a node. The maximum is the usual grace period. */
 const TIMEOUT_MS_MIN = 5_000;

@@ -14,6 +14,9 @@ import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError } from "@sagong/client/session";
 import { type AppState, type AppVolume, homeOf, isLive } from "./app-volumes.js";
 
+/** A claim, and where its data is. */
+export type ClaimPlace = Pick<AppVolume, "claim" | "claimName" | "node" | "volume">;
+
 export interface PlacedVolume extends AppVolume {
   /** The node that gets the data. */
   readonly target: string;
@@ -27,11 +30,11 @@ export interface VolumeRestore extends PlacedVolume {
 }
 
 /** Volumes that share a pod must be on one node. Throws `CommandError`. */
-export function placeVolumes(
+export function placeVolumes<T extends ClaimPlace>(
   app: AppState,
-  chosen: readonly AppVolume[],
+  chosen: readonly T[],
   server: string | undefined,
-): readonly PlacedVolume[] {
+): readonly (T & { readonly target: string })[] {
   const live = app.liveNodes.map(({ metadata }) => metadata.name).join(", ") || "none";
   if (server !== undefined && !app.liveNodes.some(({ metadata }) => metadata.name === server))
     throw new CommandError(`--server is ${server}, expected a node that answers: ${live}`);
@@ -134,7 +137,7 @@ function linkedClaims(
   }
 }
 
-function acceptsPod(node: Node, pod: Pod): boolean {
+export function acceptsPod(node: Node, pod: Pod): boolean {
   const { nodeSelector = {}, affinity } = pod.spec ?? {};
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return (

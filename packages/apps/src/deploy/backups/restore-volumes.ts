@@ -23,11 +23,11 @@ import { errorText, sleep } from "@sagong/base";
 import { CommandError, type Session } from "@sagong/client/session";
 import { type AppState, isLive } from "./app-volumes.js";
 import { askNode, repositoryOf } from "./node-requests.js";
-import { podsUsing, type VolumeRestore } from "./plan-restore.js";
+import { type ClaimPlace, podsUsing, type VolumeRestore } from "./plan-restore.js";
 
-export interface RestoreRun {
+export interface RestoreRun<T extends ClaimPlace = VolumeRestore> {
   readonly app: AppState;
-  readonly restores: readonly VolumeRestore[];
+  readonly restores: readonly T[];
   readonly say: (sentence: string) => void;
   /** Maximum time for pods to end, and for new pods to start. */
   readonly timeoutMs: number;
@@ -87,7 +87,7 @@ export async function swapVolumes(session: Session, run: RestoreRun): Promise<vo
   }
 }
 
-export async function waitForPods(session: Session, run: RestoreRun): Promise<void> {
+export async function waitForPods(session: Session, run: RestoreRun<ClaimPlace>): Promise<void> {
   const hasController = (pod: Pod): boolean => Boolean(pod.metadata.ownerReferences?.length);
   for (const { claimName } of run.restores)
     if (podsUsing(run.app.pods, [claimName]).some(hasController))
@@ -98,7 +98,7 @@ export async function waitForPods(session: Session, run: RestoreRun): Promise<vo
 export async function waitForPod(
   session: Session,
   claimName: string,
-  run: RestoreRun,
+  run: RestoreRun<ClaimPlace>,
 ): Promise<void> {
   const { calls, clock, namespace, signal } = session;
   const key = { namespace, name: claimName };
@@ -123,9 +123,9 @@ export async function waitForPod(
   }
 }
 
-async function detachVolume(
+export async function detachVolume(
   session: Session,
-  restore: VolumeRestore,
+  restore: ClaimPlace,
   timeoutMs: number,
 ): Promise<void> {
   const { calls } = session;
@@ -145,18 +145,18 @@ async function detachVolume(
 }
 
 /** The next command finds the node here, if this one dies while the claim has no volume. */
-async function recordNode(
+export async function recordNode(
   { calls }: Session,
-  { claim }: VolumeRestore,
+  { claim }: ClaimPlace,
   node: string,
 ): Promise<void> {
   const patch = { metadata: { annotations: { [SELECTED_NODE]: node } } };
   await calls.patch(CLAIMS, keyOf(claim), { type: "merge", patch });
 }
 
-async function stopPods(
+export async function stopPods(
   session: Session,
-  { app, restores, say, timeoutMs }: RestoreRun,
+  { app, restores, say, timeoutMs }: RestoreRun<ClaimPlace>,
 ): Promise<void> {
   const { calls, namespace } = session;
   const claims = restores.map(({ claimName }) => claimName);
@@ -176,9 +176,9 @@ async function stopPods(
   });
 }
 
-async function attachVolume(
+export async function attachVolume(
   { calls }: Session,
-  restore: VolumeRestore,
+  restore: ClaimPlace,
   place: { readonly nodeName: string; readonly path: string },
 ): Promise<void> {
   const { claim, volume } = restore;
@@ -223,7 +223,7 @@ export async function poll(
   }
 }
 
-function volumeNameOf({ claim }: VolumeRestore): string {
+function volumeNameOf({ claim }: ClaimPlace): string {
   return claim.spec?.volumeName ?? "";
 }
 

@@ -14,6 +14,7 @@ import { keepImages } from "../images/keep-images.js";
 import { planReceivers } from "../images/plan-receivers.js";
 import { listNodes } from "../images/send-images.js";
 import { checkTarget, type Target } from "../servers/open-target.js";
+import { describeFirstRestores, planFirstRestores, restoreFirst } from "./restore-first.js";
 import { planAcme } from "./acme-plan.js";
 import { checkEnvironment } from "./check-environment.js";
 import { checkUnsetVariables } from "./check-unset-variables.js";
@@ -45,6 +46,8 @@ export interface DeployFlags extends ReleaseFlags, AcmeFlags {
   readonly upgradeServers?: boolean;
   readonly secure?: boolean;
   readonly replace?: string;
+  /** False starts a first release empty, even if there are backups. */
+  readonly restore?: boolean;
 }
 
 interface Deployment {
@@ -132,12 +135,14 @@ export async function deploy(
   const acme = await planAcme(interruptible, { choice: acmeChoiceOf(flags), objects, before });
   for (const warning of await webhookWarnings(interruptible, objects)) session.calls.warn(warning);
   for (const warning of acme.warnings) session.calls.warn(warning);
+  const isFirst = servers.length > 0 && flags.restore !== false && !currentRelease(releases);
+  const restores = isFirst ? await planFirstRestores(interruptible, objects) : [];
   const outcome = await offerRelease(session, {
     release,
     releases,
     servers,
     remarks,
-    otherChanges: acme.changes,
+    otherChanges: [...acme.changes, ...describeFirstRestores(restores)],
     yes,
     timeoutMs,
     say: progress.say,
@@ -151,6 +156,7 @@ export async function deploy(
         { hasServers: servers.length > 0 },
       );
       await acme.apply(leased);
+      await restoreFirst(leased, restores, progress.say);
       return final;
     },
   });

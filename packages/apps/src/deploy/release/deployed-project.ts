@@ -23,6 +23,7 @@ export interface DeployedProjectFlags {
   readonly namespace?: string;
   readonly kubeconfig?: string;
   readonly context?: string;
+  readonly via?: string;
 }
 
 export interface ReleaseFlags extends DeployedProjectFlags {

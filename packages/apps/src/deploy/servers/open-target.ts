@@ -23,6 +23,7 @@ import {
 import { commandContext } from "@sagong/orchestrator/parts";
 import { explainStoppedCluster } from "../../project/stopped-cluster.js";
 import { findAuthor } from "../../project/find-author.js";
+import { findBlockedPorts } from "./blocked-ports.js";
 import { withReinstalled, withReplacement } from "./lost-servers.js";
 import { type NamedServer, parseNamedServer } from "./named-server.js";
 import { type ApiTunnel, openApiTunnel } from "./open-api-tunnel.js";
@@ -32,6 +33,7 @@ import { listWarnings, offerSecurity, rememberCluster } from "./remember-cluster
 import { readServerList, type ServerList, serverListPath } from "./server-list.js";
 import { ServerPool } from "./server-pool.js";
 import type { SetUpChoice } from "./set-up-servers.js";
+import { shareServers } from "./share-servers.js";
 import { setAdmission } from "./start-machine.js";
 import { type Survey, type SurveyContext, surveyServers } from "./survey-servers.js";
 
@@ -39,7 +41,10 @@ export interface TargetChoice extends SetUpChoice {
   /** Servers from the command line. See `parseNamedServer()`. */
   readonly servers: readonly string[];
   /** `kubeconfig` and `context` choose another cluster than that of the remembered servers. */
-  readonly flags: Partial<ConnectionFlags>;
+  readonly flags: Partial<ConnectionFlags> & {
+    /** A server through which to reach the cluster. It is never installed. */
+    readonly via?: string | undefined;
+  };
   /** Namespace of the session. `flags.namespace` overrides it. Default: that of the kubeconfig. */
   readonly namespace?: string | undefined;
   /** Whether servers may be installed and joined. */
@@ -79,17 +84,24 @@ export function checkTarget(choice: TargetChoice, io: Io): void {
   findCluster(choice, io);
 }
 
-function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubeconfig {
-  const named = choice.servers.map(parseNamedServer);
-  const { kubeconfig, context } = choice.flags;
+/** Throws `CommandError`. Both lists are empty for the cluster of a kubeconfig. */
+export function chooseServers(choice: TargetChoice): ChosenServers {
+  const { kubeconfig, context, via } = choice.flags;
+  const named = [...choice.servers, ...(via === undefined ? [] : [via])].map(parseNamedServer);
   const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
   if (hasKubeconfig && named.length > 0)
     throw new CommandError("expected either servers, or --kubeconfig and --context");
-  if (choice.replace !== undefined && named.length !== 1)
+  if (choice.replace !== undefined && choice.servers.length !== 1)
     throw new CommandError(
-      `--replace ${choice.replace}: expected one new server, such as root@HOST, found ${named.length}`,
+      `--replace ${choice.replace}: expected one new server, such as root@HOST, found ${choice.servers.length}`,
     );
-  const known = hasKubeconfig ? { servers: [] } : chooseServerList(choice);
+  return { named, known: hasKubeconfig ? { servers: [] } : chooseServerList(choice) };
+}
+
+function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubeconfig {
+  const { kubeconfig, context } = choice.flags;
+  const hasKubeconfig = kubeconfig !== undefined || context !== undefined;
+  const { known, named } = chooseServers(choice);
   if (named.length > 0 || known.servers.length > 0) return { known, named };
   if (choice.upgradeServers || choice.secure)
     throw new CommandError(
@@ -98,7 +110,11 @@ function findCluster(choice: TargetChoice, { env }: Io): ChosenServers | Kubecon
   try {
     return findKubeconfig({ kubeconfig, context, as: choice.flags.as, env });
   } catch (error) {
-    if (hasKubeconfig || !choice.mayInstall || !(error instanceof KubeconfigError)) throw error;
+    if (hasKubeconfig || !(error instanceof KubeconfigError)) throw error;
+    if (!choice.mayInstall)
+      throw new KubeconfigError(
+        `${error.message}\nIf the project has servers, name one of them: add --via root@HOST`,
+      );
     throw new CommandError(
       `this project has no servers yet. Name one: sagong deploy root@HOST\nAn existing cluster needs a kubeconfig instead. ${error.message}`,
     );
@@ -110,10 +126,13 @@ export function chooseServerList({
   environment,
   servers,
   replace,
-}: Pick<TargetChoice, "folder" | "environment" | "servers" | "replace">): ServerList {
+  flags,
+}: Pick<TargetChoice, "folder" | "environment" | "servers" | "replace"> &
+  Partial<Pick<TargetChoice, "flags">>): ServerList {
   const own = readServerList(folder, environment);
   // A replacement belongs to the cluster that the environment uses already.
-  const isOwn = own.servers.length > 0 || (servers.length > 0 && replace === undefined);
+  const isNamed = flags?.via !== undefined || (servers.length > 0 && replace === undefined);
+  const isOwn = own.servers.length > 0 || isNamed;
   return isOwn ? own : readServerList(folder);
 }
 
@@ -127,6 +146,10 @@ async function openServers(
   const context = { ...commandContext(io), pool };
   try {
     let survey = await surveyServers(known, { named, resumes: mayInstall }, context);
+    if (survey.added.some(({ destination }) => destination === flags.via?.split("=")[0]))
+      throw new CommandError(
+        `--via is ${flags.via}, expected a server of the cluster, found an empty one`,
+      );
     if (mayInstall) {
       survey = await changeServers(survey, choice, context).catch((error: unknown) => {
         throw withResumeAdvice(error, readServerList(folder, known.environment));
@@ -136,10 +159,19 @@ async function openServers(
     if (!cluster)
       throw new CommandError("the servers have no cluster yet: run `sagong deploy` first");
     const { ssh, access, nodes } = cluster;
+    // A server that is down would delay each command.
+    const peers = nodes.flatMap(({ name, address, isControlPlane, isReady }) => {
+      const destination = list.servers.find((server) => server.name === name)?.destination;
+      return isControlPlane && address && (isReady || mayInstall)
+        ? { name, address, destination }
+        : [];
+    });
+    const blocked = await findBlockedPorts(cluster, { peers, isThorough: mayInstall }, pool);
     await pool.close(ssh);
     if (mayInstall) await prepareFailover(cluster, io);
+    if (mayInstall) await shareServers(cluster, list, io);
     const say = (warning: string): void => io.err(`Warning: ${warning}\n`);
-    for (const warning of listWarnings(cluster, list)) say(warning);
+    for (const warning of [...blocked, ...listWarnings(cluster, list)]) say(warning);
     const offer = mayInstall ? offerSecurity(cluster, list) : undefined;
     if (offer !== undefined) io.out(`${offer}\n`);
     const isShared = list.environment !== choice.environment;
@@ -194,7 +226,7 @@ function withResumeAdvice(error: unknown, list: ServerList): unknown {
   return new CommandErrors([error, new CommandError(`a server is unfinished: ${advice}`)]);
 }
 
-async function connectThrough(
+export async function connectThrough(
   { ssh, access }: ApiTunnel,
   choice: TargetChoice,
   io: Io,

@@ -22,6 +22,8 @@ export interface ClusterNode {
   readonly isControlPlane: boolean;
   readonly isEncrypted?: boolean;
   readonly hasHeartbeatTimeout?: boolean;
+  /** The server for ssh, as the cluster knows it. */
+  readonly destination?: string | undefined;
 }
 
 export interface ExistingCluster {
@@ -197,7 +199,7 @@ function firstAddress({ arrivalAddress }: NewServer): string | undefined {
   return isIPv4(arrivalAddress) && !arrivalAddress.startsWith("127.") ? arrivalAddress : undefined;
 }
 
-function describeTolerance(count: number): string {
+export function describeTolerance(count: number): string {
   if (count === 1)
     return "With one server, the site is down while that server is. Three survive the loss of one.";
   if (count === 2) return "Two servers are worse than one: the cluster needs both. Add a third.";

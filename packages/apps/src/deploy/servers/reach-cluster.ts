@@ -1,6 +1,6 @@
 /** Reaches a cluster's API through an ssh tunnel to the first of its servers that answers. */
 import { NODES } from "@sagong/api";
-import { HEARTBEAT_TIMEOUT, WIREGUARD_KEY } from "@sagong/api/extensions";
+import { HEARTBEAT_TIMEOUT, SSH_DESTINATION, WIREGUARD_KEY } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
@@ -96,6 +96,7 @@ export async function listNodes(calls: ApiCalls): Promise<readonly ClusterNode[]
     isControlPlane: metadata?.labels?.[CONTROL_PLANE_LABEL] !== undefined,
     isEncrypted: Boolean(metadata?.annotations?.[WIREGUARD_KEY]),
     hasHeartbeatTimeout: metadata?.annotations?.[HEARTBEAT_TIMEOUT] !== undefined,
+    destination: metadata?.annotations?.[SSH_DESTINATION],
   }));
 }
 

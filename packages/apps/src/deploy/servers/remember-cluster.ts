@@ -78,7 +78,7 @@ export function listWarnings(
       .filter(({ isReady }) => !isReady)
       .map(({ name, isControlPlane }) =>
         isControlPlane
-          ? `the server ${name} is not ready. If it is lost for good, replace it: sagong deploy --replace ${name} root@HOST${environmentFlag(list)}`
+          ? `the server ${name} is not ready. If it is lost for good, replace it: sagong deploy --replace ${name} root@HOST${environmentFlag(list)}. Or remove it: sagong deploy --remove ${name}${environmentFlag(list)}`
           : `the node ${name} is not ready`,
       ),
     ...list.servers

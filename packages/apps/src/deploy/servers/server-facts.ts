@@ -29,6 +29,10 @@ export interface ServerFacts {
   readonly isRunning: boolean;
   /** Undefined if the server has no data of a control plane. */
   readonly machine: ServerMachine | undefined;
+  /** The members of the store, as this server saw them last. */
+  readonly members: readonly { readonly name: string; readonly address: string }[];
+  /** The server's own firewall, if a known one is on. */
+  readonly firewall: "firewalld" | "ufw" | undefined;
 }
 
 export interface ServerMachine {
@@ -73,11 +77,24 @@ export function parseServerFacts(output: string): ServerFacts {
     serviceFlags: one("command"),
     isRunning: Number(one("pid")) > 0,
     machine: parseMachine(one("record"), one("kubeconfig")),
+    members: parseMembers(one("identity")),
+    firewall: (["firewalld", "ufw"] as const).find((name) => name === one("firewall")),
   };
 }
 
 export function secureFlagsOf({ serviceFlags }: ServerFacts): readonly string[] {
   return SECURE_FLAGS.filter((flag) => serviceFlags?.includes(flag));
+}
+
+/** A member that never started has no name. */
+function parseMembers(identity: string | undefined): ServerFacts["members"] {
+  const value: unknown = identity === undefined ? undefined : JSON.parse(identity);
+  const members: unknown = isRecord(value) ? value["members"] : undefined;
+  return (Array.isArray(members) ? members : []).flatMap((member: unknown) => {
+    const { name, peerUrls } = isRecord(member) ? member : {};
+    const address = /\/\/\[?([\da-f.:]+?)\]?:\d+$/.exec(String(peerUrls))?.[1];
+    return typeof name === "string" && name !== "" && address ? { name, address } : [];
+  });
 }
 
 function parseMachine(

@@ -16,6 +16,7 @@ export const TOKEN_FILE: string = `${HOME}/join-token`;
 
 const UNIT = `/etc/systemd/system/${SERVICE}`;
 const PROGRAM_DIR = "/usr/local/lib/sagong/current";
+const IDENTITY_FILE = "store-1/member/identity.json";
 const READY_SECONDS = 300;
 const APT_LOCK_SECONDS = 300;
 /** Includes the time in which a firewall admits a new server. */
@@ -82,6 +83,9 @@ echo "data=$data"
 [ ! -s ${UNIT} ] || echo "command=$(sed -n 's/^ExecStart=//p' ${UNIT} | tr ' ' '\\n' | grep -e -public-ports -e -host-processes -e '-firewall"*$' -e '-encrypt"*$' -e '^"never"' | tr -d '"\\n')"
 [ ! -s "$data/cluster.json" ] || echo "record=$(cat "$data/cluster.json")"
 [ ! -s "$data/kubeconfig" ] || echo "kubeconfig=$(base64 <"$data/kubeconfig" | tr -d '\\n')"
+[ ! -s "$data/${IDENTITY_FILE}" ] || echo "identity=$(tr -d '\\n' <"$data/${IDENTITY_FILE}")"
+! grep -qsx ENABLED=yes /etc/ufw/ufw.conf || echo firewall=ufw
+! systemctl is-active --quiet firewalld 2>/dev/null || echo firewall=firewalld
 echo "pid=$(main_pid)"`;
 
 /** Prints the end of the service's output. */
@@ -147,11 +151,15 @@ sync -f ${UNIT}`;
 }
 
 /** Prints `PORT RESULT` for each port. The result is this server's address, or the error's code. */
-export function connectScript(address: string, ports: readonly number[]): string {
+export function connectScript(
+  address: string,
+  ports: readonly number[],
+  timeoutMs: number = CONNECT_MS,
+): string {
   const program = `const { writeSync } = require("node:fs");
 const [host, ...ports] = process.argv.slice(1);
 for (const port of ports) {
-  const socket = require("node:net").connect({ host, port, timeout: ${CONNECT_MS} });
+  const socket = require("node:net").connect({ host, port, timeout: ${timeoutMs} });
   const tell = (result) => (writeSync(1, port + " " + result + "\\n"), socket.destroy());
   socket.on("connect", () => tell(socket.localAddress));
   socket.on("timeout", () => tell("ETIMEDOUT")).on("error", ({ code }) => tell(code));

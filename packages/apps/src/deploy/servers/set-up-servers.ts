@@ -8,7 +8,8 @@
  */
 import { PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
-import { askYesOrNo, canAsk } from "@sagong/base/terminal";
+import { escapeLine } from "@sagong/base";
+import { askYesOrNo, canAsk, type Io } from "@sagong/base/terminal";
 import { CommandError, CommandErrors, errorLine, throwAll } from "@sagong/client/session";
 import { installServers } from "./install-servers.js";
 import { describeLostVolumes } from "./lost-servers.js";
@@ -72,6 +73,19 @@ export async function setUpServers(
   return { ...survey, ...started, added: [] };
 }
 
+/** Shows the plan. Rejects with `CommandError` unless the user agrees. */
+export async function confirmChanges(
+  lines: readonly string[],
+  yes: boolean,
+  io: Io,
+): Promise<void> {
+  io.out(`${["Servers:", ...lines].map(escapeLine).join("\n")}\n`);
+  if (!yes && !canAsk(io))
+    throw new CommandError("no server was changed: expected --yes, or a terminal for the question");
+  if (!yes && !(await askYesOrNo("Change these servers?", io)))
+    throw new CommandError("no server was changed");
+}
+
 /** Resolves with undefined if there is nothing to do. */
 async function agreeOnPlan(survey: Survey, choice: SetUpChoice, context: SurveyContext) {
   const { io } = context;
@@ -85,11 +99,7 @@ async function agreeOnPlan(survey: Survey, choice: SetUpChoice, context: SurveyC
   }
   throwAll(plan.obstacles.map((text) => new CommandError(text)));
   const losses = await listLosses(survey, context);
-  io.out(`${["Servers:", ...plan.lines, ...losses].join("\n")}\n`);
-  if (!choice.yes && !canAsk(io))
-    throw new CommandError("no server was changed: expected --yes, or a terminal for the question");
-  if (!choice.yes && !(await askYesOrNo("Change these servers?", io)))
-    throw new CommandError("no server was changed");
+  await confirmChanges([...plan.lines, ...losses], choice.yes, io);
   return { request, plan, losses };
 }
 

@@ -11,12 +11,12 @@ import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Readable } from "node:stream";
+import { PassThrough, Readable, type Writable } from "node:stream";
 import { delay, quoteIfNeeded, untilAborted } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 
 import { type Io, isInstalled, waitForExit, withTerminal } from "@sagong/base/terminal";
-import { CommandError, runForOutput } from "@sagong/client/session";
+import { CommandError, runForOutput, throwAll } from "@sagong/client/session";
 
 /** ssh could not connect, or has lost the connection. */
 export class SshError extends CommandError {
@@ -115,6 +115,11 @@ export class SshConnection {
     return READY.exec(this.#out())?.[2] ?? "";
   }
 
+  /** Other users need sudo. */
+  get isRoot(): boolean {
+    return READY.exec(this.#out())?.[1] === "0";
+  }
+
   /** The last problem of the tunnel, in the words of ssh. */
   get tunnelProblem(): string | undefined {
     return [...this.#err().matchAll(/open failed: (.*)/g)].at(-1)?.[1];
@@ -135,6 +140,26 @@ export class SshConnection {
     // The shell reads the whole block first, so it never runs half of a script.
     const input = Readable.from([`{\n${script}\n} </dev/null\n`]);
     return this.#runAsRoot(action, [...(changes ? LOCK : []), "sh", "-eus"], input);
+  }
+
+  /** Runs two scripts as root. The output of this server's script is the input of the other's. */
+  async pipeScript(
+    action: string,
+    script: string,
+    receiver: SshConnection,
+    receiverScript: string,
+  ): Promise<void> {
+    const pipe = new PassThrough();
+    const results = await Promise.allSettled([
+      this.#runAsRoot(action, ["sh", "-euc", script], Readable.from([]), pipe).finally(() =>
+        pipe.end(),
+      ),
+      receiver.#runAsRoot(action, [...LOCK, "sh", "-euc", receiverScript], pipe).finally(() =>
+        pipe.destroy(),
+      ),
+    ]);
+    this.#io.signal.throwIfAborted();
+    throwAll(results.flatMap((one): unknown[] => (one.status === "rejected" ? [one.reason] : [])));
   }
 
   async upload(file: string, path: string): Promise<void> {
@@ -169,18 +194,33 @@ export class SshConnection {
     return join(this.#folder, "control").replaceAll("%", "%%");
   }
 
-  #runAsRoot(action: string, words: readonly string[], input: Readable): Promise<string> {
-    const sudo = READY.exec(this.#out())?.[1] === "0" ? [] : ["sudo", "-n"];
+  #runAsRoot(
+    action: string,
+    words: readonly string[],
+    input: Readable,
+    output?: Writable,
+  ): Promise<string> {
+    const sudo = this.isRoot ? [] : ["sudo", "-n"];
     const command = [...sudo, ...words].map(quoteIfNeeded).join(" ");
-    return this.#runClient(action, ["-T", "--", "server", command], input);
+    return this.#runClient(action, ["-T", "--", "server", command], input, output);
   }
 
-  async #runClient(action: string, words: readonly string[], input: Readable): Promise<string> {
+  /** With `output`, resolves with an empty text. */
+  async #runClient(
+    action: string,
+    words: readonly string[],
+    input: Readable,
+    output?: Writable,
+  ): Promise<string> {
     const { env, signal } = this.#io;
     // Without the ProxyCommand, ssh would make a new connection if the shared one has ended.
     const shared = ["-F", "/dev/null", "-o", "ProxyCommand=false", "-S", this.#socket];
     const client = spawn("ssh", [...shared, ...words], { env });
-    const [out, err] = [collectText(client.stdout), collectText(client.stderr)];
+    const out = output ? () => "" : collectText(client.stdout);
+    const err = collectText(client.stderr);
+    // A sender whose reader has gone fails at its next write.
+    if (output)
+      client.stdout.pipe(output, { end: false }).once("close", () => client.stdout.destroy());
     const failure = new Promise<never>((_, reject) => void input.once("error", reject));
     input.pipe(client.stdin).on("error", () => input.destroy()); // The exit code tells the reason.
     // The shared connection holds the client's output open until the remote command ends.

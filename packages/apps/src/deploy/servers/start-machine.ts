@@ -7,17 +7,12 @@ import { BOOTSTRAP_NAMESPACE, bootstrapSecretName } from "@sagong/client/pki";
 import { CommandError } from "@sagong/client/session";
 import { newBootstrapToken, tokenSecret } from "@sagong/orchestrator/joining";
 import { CONTROL_PLANE_LABEL, FIREWALL_ALLOW } from "@sagong/orchestrator/parts";
+import { hasArrived, suggestFirewallRule, tryPorts } from "./blocked-ports.js";
 import { API_PORT } from "./open-api-tunnel.js";
 import type { PlannedServer } from "./plan-servers.js";
 import { provePodPath } from "./prove-path.js";
 import { type ReachedCluster, type ServerContext, withAdminCalls } from "./reach-cluster.js";
-import {
-  connectScript,
-  routeScript,
-  startServiceScript,
-  TOKEN_FILE,
-  WAIT_UNTIL_READY,
-} from "./server-scripts.js";
+import { routeScript, startServiceScript, TOKEN_FILE, WAIT_UNTIL_READY } from "./server-scripts.js";
 import type { SshConnection } from "./ssh-connection.js";
 
 export interface StartedServer extends PlannedServer {
@@ -55,7 +50,7 @@ export async function joinMachine(
   const ssh = await pool.connect(server.destination);
   const address = server.address ?? (await findOwnAddress(ssh, cluster.address));
   await setAdmission({ address, isAdmitted: true }, cluster, io);
-  await checkNetwork(ssh, address, cluster).catch(async (error: unknown) => {
+  await checkNetwork(ssh, address, cluster, pool).catch(async (error: unknown) => {
     await setAdmission({ address, isAdmitted: false }, cluster, io);
     throw error;
   });
@@ -121,28 +116,27 @@ async function checkNetwork(
   ssh: SshConnection,
   address: string,
   cluster: ReachedCluster,
+  pool: ServerContext["pool"],
 ): Promise<void> {
-  const advice = `Open the ports of docs/operate/machines.md#firewall between the servers, or name the address of another network: SERVER=ADDRESS`;
+  const members = cluster.nodes.flatMap((node) => node.address ?? []);
+  const advise = async (destination: string, own: string): Promise<string> => {
+    const sources = [...new Set([address, cluster.address, ...members])].filter(
+      (one) => one !== own,
+    );
+    return `${await suggestFirewallRule(destination, sources, pool)}\nTo use another network, name its address: SERVER=ADDRESS`;
+  };
   const results = await tryPorts(ssh, cluster.address, MEMBER_PORTS);
   const closed = results.filter(({ result }) => isIP(result) === 0);
   if (closed.length > 0) {
     const ports = closed.map(({ port, result }) => `${port} (${result})`).join(", ");
     throw new CommandError(
-      `${ssh.destination} cannot reach ${cluster.destination} at ${cluster.address}, port ${ports}. ${advice}`,
+      `${ssh.destination} cannot reach ${cluster.destination} at ${cluster.address}, port ${ports}. ${await advise(cluster.destination, cluster.address)}`,
     );
   }
   // Nothing listens on the new server yet, so a refusal is the expected answer.
   const [{ result } = { result: "" }] = await tryPorts(cluster.ssh, address, [PEER_PORT]);
-  if (result === "ECONNREFUSED" || isIP(result) !== 0) return;
+  if (hasArrived({ result })) return;
   throw new CommandError(
-    `${cluster.destination} cannot reach ${ssh.destination} at ${address}, port ${PEER_PORT} (${result}). ${advice}`,
+    `${cluster.destination} cannot reach ${ssh.destination} at ${address}, port ${PEER_PORT} (${result}). ${await advise(ssh.destination, address)}`,
   );
-}
-
-async function tryPorts(ssh: SshConnection, address: string, ports: readonly number[]) {
-  const output = await ssh.runScript(`try ${address}`, connectScript(address, ports));
-  return [...output.matchAll(/^(\d+) (\S+)$/gm)].map(([, port = "", result = ""]) => ({
-    port,
-    result,
-  }));
 }

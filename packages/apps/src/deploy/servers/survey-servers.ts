@@ -6,6 +6,7 @@
  */
 import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
+import { explainOutage } from "./explain-outage.js";
 import type { NamedServer } from "./named-server.js";
 import type { NewServer } from "./plan-servers.js";
 import {
@@ -16,7 +17,8 @@ import {
   type ReachedCluster,
   type ServerContext,
 } from "./reach-cluster.js";
-import { type ListedServer, type ServerList, serverListPath, withServer } from "./server-list.js";
+import { type ListedServer, type ServerList, withServer } from "./server-list.js";
+import { withSharedServers } from "./share-servers.js";
 import { SshError } from "./ssh-connection.js";
 import { waitForMachine } from "./start-machine.js";
 
@@ -64,7 +66,9 @@ export async function surveyServers(
   const cluster = first.cluster ?? second.cluster;
   const problems = [...new Set([...first.problems, ...second.problems, ...unreachable.values()])];
   if (!cluster) {
-    if (problems.length > 0 || known.caHash !== undefined) throw noAnswerError(problems, known);
+    const tried = destinationsOf([...joined, ...members]);
+    if (problems.length > 0 || known.caHash !== undefined)
+      throw await explainOutage(known, { tried, problems }, context.pool);
     return { cluster, list: known, added, resumed: [], problems };
   }
   const stranger = members.find(({ caHash }) => caHash !== cluster.caHash);
@@ -87,7 +91,13 @@ export async function surveyServers(
   const resumed = members.filter(({ destination }) =>
     destinationsOf(unfinished).includes(destination),
   );
-  return { cluster: { ...cluster, nodes }, list, added, resumed, problems };
+  return {
+    cluster: { ...cluster, nodes },
+    list: withSharedServers(list, nodes),
+    added,
+    resumed,
+    problems,
+  };
 }
 
 /** Connects one server after another, because ssh may ask questions. */
@@ -137,12 +147,6 @@ function without(
   others: readonly NamedServer[],
 ): readonly NamedServer[] {
   return servers.filter(({ destination }) => !destinationsOf(others).includes(destination));
-}
-
-function noAnswerError(problems: readonly string[], known: ServerList): CommandError {
-  if (known.caHash === undefined) return new CommandError(problems.join("\n"));
-  const advice = `If all servers are lost for good, delete ${serverListPath(known)}, and name new ones.`;
-  return new CommandError(["no server of the cluster answers:", ...problems, advice].join("\n"));
 }
 
 function destinationsOf(servers: readonly NamedServer[]): readonly string[] {

@@ -9,7 +9,7 @@ import { waitUntil } from "@sagong/orchestrator/parts";
 import { remainingNodes } from "./plan-servers.js";
 import type { Member, SetUpRequest } from "./plan-set-up.js";
 import { provePodPath } from "./prove-path.js";
-import { listNodes, type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
+import { caHashOf, listNodes, type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
 import { SECURE_FLAGS, secureFlagsOf } from "./server-facts.js";
 import { datagramScript, HOME, operatorScript } from "./server-scripts.js";
 import type { Survey, SurveyContext } from "./survey-servers.js";
@@ -28,7 +28,13 @@ export async function inspectMembers(
       throw new CommandError(
         `--secure and --upgrade-servers expect all servers; name the server ${node.name}, too`,
       );
-    members.push({ destination, node, facts: await pool.inspect(destination) });
+    const facts = await pool.inspect(destination);
+    // A colleague's alias may lead to another machine on this computer.
+    if (facts.machine?.name !== node.name || caHashOf(facts) !== cluster?.caHash)
+      throw new CommandError(
+        `${destination} is not the server ${node.name}; name that server, too`,
+      );
+    members.push({ destination, node, facts });
   }
   return members;
 }

@@ -145,6 +145,12 @@ export class IngressServer {
     return this.#openPorts;
   }
 
+  /** Which of the ports 80 and 443 are open. */
+  get publicPorts(): readonly number[] {
+    const open = [...this.#openPorts].map(({ server }) => portOf(server));
+    return Object.values(PUBLIC_PORTS).filter((port) => open.includes(port));
+  }
+
   /** Number of open connections. */
   get connections(): number {
     return this.#listener.connections;

@@ -15,6 +15,8 @@ import type { Route } from "./route.js";
 const UNUSUAL = /\/\/|[%;\\A-Z]/;
 
 export class RouteTable {
+  /** Whether a route admits or refuses clients by their addresses. */
+  readonly checksClients: boolean;
   /** Routes by entry point and host, sorted by precedence. */
   readonly #routes = { http: new Map<string, Route[]>(), https: new Map<string, Route[]>() };
   #hasWildcards = false;
@@ -25,6 +27,7 @@ export class RouteTable {
 
   constructor(given: readonly Route[]) {
     const routes = given.map(withNormalizedPath);
+    this.checksClients = routes.some(({ clients }) => clients !== undefined);
     const guards = routes.filter(isProtected);
     this.#protectedHosts = new Set(guards.map(({ host }) => (host.startsWith("*") ? "" : host)));
     this.#hasIrregularPaths =

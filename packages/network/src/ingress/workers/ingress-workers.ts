@@ -38,6 +38,12 @@ export class IngressWorkers {
     this.#scheduleLoadCheck();
   }
 
+  /** Asks the clients of all processes to connect again after their next response. */
+  shedAllConnections(): void {
+    this.#timer?.cancel();
+    for (const one of [this.#server, ...this.#workersInPhase("serving")]) one.shedConnections(1);
+  }
+
   async close(): Promise<void> {
     this.#timer?.cancel();
     await Promise.all([...this.#workers].map((worker) => worker.end()));

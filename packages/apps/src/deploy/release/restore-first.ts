@@ -1,0 +1,186 @@
+/**
+ * Fills the volumes of a first release from the backups of an earlier cluster, before any pod
+ * starts. The site is therefore never public and empty.
+ */
+import {
+  type KubeObject,
+  NAMESPACES,
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  PERSISTENT_VOLUMES,
+  STORAGE_CLASSES,
+  type Stored,
+} from "@sagong/api";
+import { backupEntriesOf, type SavedClaim, savedClaimsOf } from "@sagong/api/extensions";
+import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
+import type { StorageClass } from "@sagong/api/gen/storage-v1";
+import { defaultClassOf } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
+import { classNameOf, LOCAL_PROVISIONER, localVolume } from "@sagong/api/types";
+import type { BackupSnapshot } from "@sagong/client/agent";
+import { CommandError, type Session } from "@sagong/client/session";
+import { writeObject } from "../../project/apply-plan.js";
+import { podTemplateOf } from "../../project/object-kinds.js";
+import { targetOf } from "../../project/plan-project.js";
+import { askNode, readAppState } from "../backups/node-requests.js";
+import { acceptsPod } from "../backups/plan-restore.js";
+import { poll } from "../backups/restore-volumes.js";
+import { RELEASE_WRITER } from "./cluster-objects.js";
+
+/** A claim of a release that asks for backups. */
+export interface PlannedClaim extends SavedClaim {
+  readonly pod: Pod;
+  readonly claim: PersistentVolumeClaim;
+  readonly entries: Readonly<Record<string, string>>;
+}
+
+export interface FirstRestore extends PlannedClaim {
+  readonly node: string;
+  readonly snapshot: BackupSnapshot;
+}
+
+const BIND_MS = 60_000;
+
+/** Changes nothing. A repository that cannot be read only causes a warning. */
+export async function planFirstRestores(
+  session: Session,
+  objects: readonly KubeObject[],
+): Promise<readonly FirstRestore[]> {
+  const { calls, namespace } = session;
+  const planned = listPlannedClaims(objects);
+  if (planned.length === 0) return [];
+  const app = await readAppState(session);
+  // Volumes that share a pod must be on one node.
+  const node = app.liveNodes.find((one) => planned.every(({ pod }) => acceptsPod(one, pod)));
+  const { metadata } = await calls.get(NAMESPACES, { name: "kube-system" });
+  const restores: FirstRestore[] = [];
+  for (const one of planned) {
+    const { claimName: claim, entries } = one;
+    if (app.claims.some((live) => live.metadata.name === claim && live.spec?.volumeName)) continue;
+    const { provisioner } = (await findClass(session, one.claim)) ?? {};
+    if (one.claim.spec?.volumeName || provisioner !== LOCAL_PROVISIONER) continue;
+    try {
+      if (!node) throw new CommandError("no server accepts the pods of all volumes");
+      const request = { action: "list", namespace, claim, entries } as const;
+      const snapshot = (await askNode(session, node.metadata.name, request)).snapshots.at(-1);
+      // A later backup belongs to an app that was deleted from this cluster on purpose.
+      if (snapshot && snapshot.atMs < Date.parse(metadata.creationTimestamp ?? ""))
+        restores.push({ ...one, snapshot, node: node.metadata.name });
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      calls.warn(`${claim} starts empty, and may have backups: ${error.message}`);
+    }
+  }
+  return restores;
+}
+
+export function describeFirstRestores(restores: readonly FirstRestore[]): readonly string[] {
+  return restores.map(
+    (one) =>
+      `Before the app starts, ${one.claimName} gets the ${partOf(one)} of backup ${one.snapshot.id} from ${timeText(one.snapshot.atMs)}, on ${one.node}. To start empty, add --no-restore`,
+  );
+}
+
+/** A claim is bound only to complete data, so an interrupted restore is planned again. */
+export async function restoreFirst(
+  session: Session,
+  restores: readonly FirstRestore[],
+  say: (sentence: string) => void,
+): Promise<void> {
+  const { calls, namespace } = session;
+  for (const one of restores) {
+    const { claimName, entries, node: nodeName, snapshot } = one;
+    say(`Downloading the backup of ${claimName} to ${nodeName}`);
+    await writeObject(session, targetOf(session, one.claim), RELEASE_WRITER);
+    const key = { namespace, name: claimName };
+    const claim = await calls.get(CLAIMS, key);
+    const name = `pvc-${claim.metadata.uid}`;
+    const place = { namespace, claim: claimName, volume: name };
+    const source = { entries, snapshot: snapshot.id, part: partOf(one) };
+    await askNode(session, nodeName, { action: "stage", ...place, ...source });
+    const { path } = await askNode(session, nodeName, { action: "commit", ...place });
+    const { reclaimPolicy } = (await findClass(session, claim)) ?? {};
+    const volume = localVolume({ name, path, nodeName, claim, reclaimPolicy });
+    await calls.create(PERSISTENT_VOLUMES, {
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      ...volume,
+    });
+    await poll(
+      session,
+      { timeoutMs: BIND_MS, what: `${claimName} to get its volume` },
+      async () => {
+        const { status }: PersistentVolumeClaim = await calls.get(CLAIMS, key);
+        return status?.phase === "Bound";
+      },
+    );
+  }
+}
+
+/** Pure. If several pods use a claim, the one with hooks counts. */
+export function listPlannedClaims(objects: readonly KubeObject[]): readonly PlannedClaim[] {
+  // The kind determines the type.
+  const secrets = objects.filter(({ kind }) => kind === "Secret") as readonly Secret[];
+  const claims = objects.filter(({ kind }) => kind === "PersistentVolumeClaim");
+  const all = objects.flatMap(podsOf).flatMap(({ pod, ownClaims }) =>
+    savedClaimsOf(pod).flatMap((saved) => {
+      const claim = [...ownClaims, ...claims].find((one) => one.metadata.name === saved.claimName);
+      const secret = secrets.find(({ metadata }) => metadata.name === saved.secretName);
+      if (!claim || !secret) return [];
+      return {
+        ...saved,
+        pod,
+        claim,
+        entries: { ...backupEntriesOf(secret), ...secret.stringData },
+      };
+    }),
+  );
+  const hasHook = ({ restore }: SavedClaim): number => Number(restore !== undefined);
+  const sorted = all.toSorted((a, b) => hasHook(a) - hasHook(b));
+  return [...new Map(sorted.map((one) => [one.claimName, one])).values()];
+}
+
+/** The pods of a workload, with the claims that a StatefulSet would create for them. */
+function podsOf(
+  object: KubeObject,
+): readonly { readonly pod: Pod; readonly ownClaims: readonly PersistentVolumeClaim[] }[] {
+  const { metadata = {}, spec } = podTemplateOf(object) ?? {};
+  if (!spec) return [];
+  const set = object.kind === "StatefulSet" ? (object as StatefulSet).spec : undefined; // The kind determines the type.
+  return Array.from({ length: set?.replicas ?? 1 }, (_unused, at) => {
+    const own = (set?.volumeClaimTemplates ?? []).map((template) => {
+      const { name = "", labels } = template.metadata;
+      const claimName = `${name}-${object.metadata.name}-${(set?.ordinals?.start ?? 0) + at}`;
+      const claim = {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: {
+          ...template.metadata,
+          name: claimName,
+          labels: { ...labels, ...set?.selector?.matchLabels },
+        },
+        spec: template.spec,
+      };
+      return { claim, volume: { name, persistentVolumeClaim: { claimName } } };
+    });
+    const volumes = [...own.map(({ volume }) => volume), ...(spec.volumes ?? [])];
+    return {
+      pod: { metadata, spec: { ...spec, volumes } },
+      ownClaims: own.map(({ claim }) => claim),
+    };
+  });
+}
+
+async function findClass(
+  { calls }: Session,
+  claim: PersistentVolumeClaim,
+): Promise<StorageClass | undefined> {
+  const { items } = await calls.list(STORAGE_CLASSES);
+  const classes = items as readonly Stored<StorageClass>[]; // The resource determines the type.
+  const name = classNameOf(claim) ?? defaultClassOf(classes);
+  return classes.find(({ metadata }) => metadata.name === name);
+}
+
+function partOf({ snapshot, restore }: FirstRestore): "dump" | "files" {
+  return snapshot.hasDump && restore !== undefined ? "dump" : "files";
+}
