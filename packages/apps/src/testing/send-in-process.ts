@@ -27,7 +27,8 @@ export function sendInProcess(handle: Handler, request: RestRequest): Promise<In
       destroy: () => void answer.destroy(),
       flushHeaders: () => {
         response.headersSent = true;
-        resolve(answer as unknown as IncomingMessage); // Callers read only the body.
+        // Callers read only the body and its encoding.
+        resolve(Object.assign(answer, { headers: {} }) as unknown as IncomingMessage);
       },
       write: (part: Uint8Array) => (response.flushHeaders(), answer.write(part) || true),
       end: (part?: Uint8Array) => {
