@@ -219,7 +219,7 @@ describe.each(SERVERS)("sagong mcp on %s", (server) => {
     );
     await edit("access", access("2"));
     const leaky = { type: "deployment", name: "leaky" };
-    await waitFor("logs", leaky, /"untrustedLogLines":.*error: refused \*\*\* \*\*\*/);
+    await waitFor("logs", leaky, /"untrustedLogLines":.*error: refused \*\*\*\S+ \*\*\*/);
     await waitFor("why", leaky, /error: refused/);
     const added = await apply(secret({ data: { WORD: "***", MORE: btoa(`${CANARY}-added`) } }));
     expect(await calls.get(SECRETS, keyOf("login"))).toMatchObject({

@@ -54,7 +54,20 @@ export function createLogger(level: LogLevel, sink: (record: LogRecord) => void)
 /** A logger that drops everything, for tests that do not check logs. */
 export const silentLogger: Logger = createLogger("error", () => {});
 
+const MAX_OBJECT_TEXT_LENGTH = 1_000;
+
 /** The text of an unknown thrown value, for a log field. */
 export function errorText(error: unknown): string {
-  return isError(error) ? error.message : String(error);
+  if (isError(error)) return error.message;
+  if (typeof error !== "object" || error === null) return String(error);
+  if ("message" in error && typeof error.message === "string") return error.message;
+  const isPlain =
+    typeof error.toString !== "function" || error.toString === Object.prototype.toString;
+  if (!isPlain) return (error as { toString(): string }).toString(); // The method is the object's own.
+  // Only the first level is shown: deeper ones may be circular, or hold a request with its credentials.
+  const fields = Object.entries(error).map(
+    ([key, value]) =>
+      `${key}: ${typeof value === "object" && value !== null ? "…" : String(value)}`,
+  );
+  return `{ ${fields.join(", ")} }`.slice(0, MAX_OBJECT_TEXT_LENGTH);
 }

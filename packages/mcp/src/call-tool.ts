@@ -6,8 +6,7 @@ import type { CallToolResult } from "@modelcontextprotocol/server";
 import { discover, startDeadline } from "@sagong/client/objects";
 import { errorLine } from "@sagong/client/session";
 import { fitAnswer } from "./fit-answer.js";
-import { CredentialFilter } from "./secrets/credential-filter.js";
-import { QuotedSecrets } from "./secrets/quoted-secrets.js";
+import { AnswerMask } from "./secrets/answer-mask.js";
 import type { Tool, ToolInput, ToolSession } from "./tools/tool.js";
 
 export interface CallLimits {
@@ -28,19 +27,14 @@ export async function callTool(
   });
   const warnings = new Set<string>();
   const calls = base.calls.withOptions({ signal, onWarning: (text) => warnings.add(text) });
-  const filter = new CredentialFilter();
-  const secrets = new QuotedSecrets();
+  const secrets = new AnswerMask();
   const mapResponse = (response: unknown): unknown => {
-    secrets.notePods(response);
-    // Explanations quote a few characters around a change, in which no credential can be recognized.
-    return tool.access === "read" ? filter.hideInResponse(response) : response;
+    secrets.noteResponse(response);
+    return tool.access === "read" ? secrets.hideInResponse(response) : response;
   };
   const format = (result: object): ReturnType<typeof fitAnswer> => {
     const whole = { ...(warnings.size > 0 && { warnings: [...warnings] }), ...result };
-    return fitAnswer(
-      { notice: NOTICE, ...filter.hideInAnswer(secrets.mask(whole)) },
-      maxAnswerBytes,
-    );
+    return fitAnswer({ notice: NOTICE, ...secrets.hideInAnswer(whole) }, maxAnswerBytes);
   };
   try {
     const session = {
@@ -51,6 +45,7 @@ export async function callTool(
       namespace: input.namespace ?? base.namespace,
       isNamespaceGiven: input.namespace !== undefined || base.isNamespaceGiven,
     };
+    await secrets.readSecrets(calls, session.namespace);
     const { result, ifCut = result, onShown } = await tool.run(session, input, secrets);
     await secrets.readForPodsIn(result, calls);
     const { text, isCut } = format(result);

@@ -12,15 +12,22 @@ export function maskSecrets(text: string, values: readonly string[]): string {
 }
 
 /** Prepares the values once, for many texts. */
-export function createSecretMask(values: readonly string[]): (text: string) => string {
+export function createSecretMask(
+  values: readonly string[],
+  hide: (run: string) => string = () => "***",
+): (text: string) => string {
   const parts = values
     .flatMap((value) => PARTS.flatMap((form) => value.match(form) ?? []))
     .map((part) => part.trim())
     .filter((part) => part.length >= VALUE_LENGTH_MIN);
   const unique = new Set(parts);
-  return (text) => maskParts(text, unique);
+  return (text) =>
+    maskParts(text, unique).replaceAll(/\0+/g, (run, at: number) =>
+      hide(text.slice(at, at + run.length)),
+    );
 }
 
+/** Overwrites each character of a part with NUL. */
 function maskParts(text: string, parts: ReadonlySet<string>): string {
   // All parts are searched in the original, because they may overlap.
   const masked = text.split("");
@@ -29,5 +36,5 @@ function maskParts(text: string, parts: ReadonlySet<string>): string {
     for (let at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at))
       for (let i = 0; i < part.length && text[at] === part[i]; i++) masked[at++] = "\0";
   }
-  return masked.join("").replaceAll(/\0+/g, "***");
+  return masked.join("");
 }

@@ -4,7 +4,7 @@
  */
 import { type Random, randomId } from "@sagong/base";
 import { ObjectError, type ObjectSession, planUndoSince, undoSince } from "@sagong/client/objects";
-import type { QuotedSecrets } from "../secrets/quoted-secrets.js";
+import type { AnswerMask } from "../secrets/answer-mask.js";
 import { type PlannedWrite, writtenName } from "./planned-write.js";
 import { writePlan } from "./write-plan.js";
 
@@ -45,7 +45,7 @@ export class AgentChanges {
     dropOldest(this.#shown.set(planId, plan), MAX_SHOWN);
   }
 
-  async apply(session: ObjectSession, planId: string, secrets: QuotedSecrets): Promise<object> {
+  async apply(session: ObjectSession, planId: string, secrets: AnswerMask): Promise<object> {
     const plan = this.#shown.get(planId);
     this.#shown.delete(planId);
     if (!plan || session.clock.wallMs() - plan.shownMs > PLAN_MINUTES * 60_000)
@@ -62,7 +62,7 @@ export class AgentChanges {
     return { applied: written.map(writtenName), revision, canUndo: revision !== undefined };
   }
 
-  async undo(session: ObjectSession, planId: string, secrets: QuotedSecrets): Promise<object> {
+  async undo(session: ObjectSession, planId: string, secrets: AnswerMask): Promise<object> {
     const applied = this.#applied.get(planId);
     if (!applied || applied.undoneAt !== undefined)
       throw new ObjectError(

@@ -4,7 +4,7 @@ import { CredentialFilter } from "./credential-filter.js";
 
 const KUBECONFIG = "kind: Config\nusers:\n- user: { exec: { args: [canary] } }";
 const hide = (value: unknown): string =>
-  JSON.stringify(new CredentialFilter().hideInAnswer({ value }));
+  JSON.stringify(new CredentialFilter().hideInAnswer({ object: value }));
 
 it.each([
   KUBECONFIG,
@@ -15,7 +15,7 @@ it.each([
   '{"auths": {"registry": {"auth": "canary"}}}',
   "eyJhbGciOiJSUzI1NiJ9.eyJhdWQiOlsi.canary",
 ])("CredentialFilter hides all of %j", (text) => {
-  expect(hide(text)).toBe('{"value":"***hidden-1***"}');
+  expect(hide(text)).toBe('{"object":"***hidden-1***"}');
 });
 
 it.each<unknown>([
@@ -26,6 +26,22 @@ it.each<unknown>([
   "db:\n  password: a canary",
   '{"clientSecret":"a\\"canary"}',
   '{"env":[{"name":"DB_PASS","value":"canary"}]}',
+  "password  = canary",
+  "<password>canary</password>",
+  "<password>\ncanary\ncanary\n</password>",
+  "port 6379\nrequirepass canary",
+  'sh -c "tool --password canary"',
+  "tool --password \\\n canary",
+  "canary is the password",
+  "token: |\n  canary\n\n  canary\nport: 1",
+  "tokens:\n- canary\n- canary",
+  'secret = """\ncanary\ncanary\n"""',
+  "- value: canary\n  name: DB_PASSWORD",
+  "password: new canary",
+  "CREATE USER a IDENTIFIED BY 'canary'",
+  { untrustedLogLines: ["the password is:", "Password:", "canary"] },
+  { args: ["--requirepass", "canary"] },
+  { data: { "password.txt": "canary" } },
   { args: ["--password", "canary"] },
   { env: [{ name: "DB_PASSWORD", value: "canary" }] },
   { field: "spec.containers[a].env[TOKEN].value", before: "canary", after: "canary2" },
@@ -36,12 +52,25 @@ it.each<unknown>([
 });
 
 it.each<unknown>([
-  "failed to fetch token: connection refused",
-  "kubectl create secret generic db --from-literal=password=…",
+  'secret "db" not found',
+  "couldn't find key password in Secret default/db",
+  'FATAL: password authentication failed for user "app"',
+  "quay.io/external-secrets/token-server:v1",
   "--password=$(PASSWORD)",
   "data.password: changed",
   { secret: { secretName: "db" }, labels: { token: "a" } },
   { "nginx.ingress.kubernetes.io/auth-secret": "users" },
 ])("CredentialFilter keeps %j", (value) => {
-  expect(hide(value)).toBe(JSON.stringify({ value }));
+  expect(hide(value)).toBe(JSON.stringify({ object: value }));
+});
+
+it("CredentialFilter keeps the lines around a block", () => {
+  expect(hide("port: 1\ntoken: |\n  a\nhost: b")).toMatch(/port: 1\\ntoken: \*.*\*\\nhost: b/);
+});
+
+it.each([
+  "kubectl create secret generic db --from-literal=password=…",
+  "secret/db has no key password",
+])("CredentialFilter keeps Sagong's sentence %j", (text) => {
+  expect(new CredentialFilter().hideInAnswer({ text })).toEqual({ text });
 });

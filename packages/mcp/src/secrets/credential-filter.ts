@@ -1,13 +1,20 @@
 /**
- * Hides credentials that can be recognized by their form or name, in objects of any kind. Equal values
+ * Hides credentials that can be recognized by their form or by a word nearby, in objects of any kind. Equal values
  * get the same numbered placeholder, so that a change is still a change. Pure.
  */
 import { HIDDEN, hideSecretValues } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import { LAST_APPLIED } from "@sagong/client/objects";
 import { isSecretValue } from "@sagong/compose";
+import { hasCredentialWord, withholdLines } from "./withhold-lines.js";
 
 export const PLACEHOLDER: RegExp = /\*\*\*hidden-\d+\*\*\*/g;
+
+/** Changes the parts of a text that are no placeholders. */
+export function outsidePlaceholders(text: string, change: (part: string) => string): string {
+  const parts = text.split(new RegExp(`(${PLACEHOLDER.source})`));
+  return parts.map((part, at) => (at % 2 === 0 ? change(part) : part)).join("");
+}
 
 /** Texts that are hidden as a whole, also in base64. All patterns of one row must match. */
 const DOCUMENTS: readonly (readonly RegExp[])[] = [
@@ -25,20 +32,44 @@ const BASE64 = /(?<![\w+/])[A-Za-z\d+/]{40,}={0,2}/g;
 /** Passwords in URLs, JSON web tokens, and authorization headers. */
 const TOKENS =
   /(?<=:\/\/[^\s/:@]{0,99}:)[^\s/@]+(?=@)|(?<![\w-])eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*|(?<=\b(?:Bearer|Basic) )[\w.~+/=-]{16,}/g;
-/** Each pattern captures a name and its value: in flags and env files, JSON, YAML, and a pod's `env`. */
-const ASSIGNMENTS: readonly RegExp[] = [
-  /(?<![\w-])([\w-]+)(?= ?= ?("[^"\n]*"|'[^'\n]*'|[^\s&;"']{1,4096}))/dg,
-  /"([\w.-]+)\\?": ?\\?"((?:[^"\\\n]|\\.)+)/dg,
-  /^[ \t-]*(\w[\w.-]*): +(.+)/dgm,
-  /\bname"?: ?"?([\w.-]+)"?,?\s*"?value"?: ?("[^"\n]*"|.+)/dg,
-];
 /** References to variables, and the words with which reports describe a hidden value. */
-const NO_VALUE = /^["']?(?:\*\*\*|\$[({]|…|(?:changed|new|gone)\b)/;
+const NO_VALUE =
+  /^["']?(?:\*\*\*(?:hidden-\d+\*\*\*| \(\w+\))?|\$\(\w+\)|\$\{\w+\}|…|changed|new|gone)["']?$/;
+/** Fields of an answer that hold the texts of others. The remaining fields hold Sagong's sentences. */
+const QUOTES = new Set([
+  "after",
+  "before",
+  "evidence",
+  "items",
+  "message",
+  "note",
+  "object",
+  "untrustedLogLines",
+]);
+/** Fields of a response from which `why` reads the cause of a failure. */
+const CAUSES = new Set(["message", "note", "status"]);
+/** Ends the name of a field that tells where a credential is, or how it is used. */
+const ABOUT_CREDENTIAL =
+  /(?:names?|namespace|ref|file|path|dir|ur[il]|endpoint|host|port|type|mode|method|policy|seconds|timestamp|ttl|class|secrets)$/i;
+const LINES = new Set(["evidence", "untrustedLogLines"]);
+/** In these fields, `auth:v1` is no assignment. */
+const NAMES = new Set(["image", "imageID", "name"]);
 /** Fields by which objects are found. */
 const SELECTORS = new Set(["labels", "matchLabels", "selector", "nodeSelector", "managedFields"]);
 
+interface Place {
+  readonly isAnswer: boolean;
+  /** The text explains something, and may speak of credentials. */
+  readonly isProse: boolean;
+}
+
 export class CredentialFilter {
   readonly #placeholders = new Map<string, string>();
+  readonly #withholdsLines: boolean;
+
+  constructor({ withholdsLines = true }: { readonly withholdsLines?: boolean } = {}) {
+    this.#withholdsLines = withholdsLines;
+  }
 
   /** The values that were hidden so far. */
   get values(): readonly string[] {
@@ -47,56 +78,62 @@ export class CredentialFilter {
 
   /** Leaves Secrets as they are: the rules of `why` read their certificates. */
   hideInResponse(response: unknown): unknown {
-    return this.#hide(response, "", false);
+    return this.#hide(response, "", { isAnswer: false, isProse: false });
   }
 
   /** Also hides Secrets, and drops managed fields and the last applied manifest. */
   hideInAnswer(answer: object): object {
-    return this.#hide(answer, "", true) as object; // An object stays an object.
+    return this.#hide(answer, "", { isAnswer: true, isProse: true }) as object; // An object stays an object.
   }
 
-  #hide(value: unknown, name: string, isAnswer: boolean): unknown {
-    if (typeof value === "string") return this.#hideText(value, name);
+  #hide(value: unknown, name: string, place: Place): unknown {
+    const { isAnswer } = place;
+    if (typeof value === "string" && NAMES.has(name) && !/[\s=]/.test(value))
+      return this.#hideText(value, name);
+    if (typeof value === "string")
+      return this.#withhold(this.#hideText(value, name).split("\n"), place).join("\n");
+    if (Array.isArray(value) && LINES.has(name) && value.every((line) => typeof line === "string"))
+      return this.#withhold(
+        value.map((line) => this.#hideText(line, "")),
+        place,
+      );
     if (Array.isArray(value))
-      return value.map((item, at) => this.#hide(item, flagName(value[at - 1]), isAnswer));
+      return value.map((item, at) => this.#hide(item, flagName(value[at - 1]), place));
     if (!isRecord(value) || SELECTORS.has(name)) return value;
     const isSecret = value["kind"] === "Secret" || value["kind"] === "SecretList";
     if (isSecret && !isAnswer) return value;
     const fields = Object.entries(isSecret ? hideSecretValues(value) : value)
       .filter(([key]) => !isAnswer || (key !== LAST_APPLIED && key !== "managedFields"))
-      .map(([key, one]) => [key, this.#hide(one, valueName(value, key), isAnswer)]);
+      .map(([key, one]) => [key, this.#hide(one, valueName(value, key), placeOf(key, place))]);
     return Object.fromEntries(fields);
   }
 
   #hideText(text: string, name: string): string {
-    if (isDocument(text) || isCredential(name, text)) return this.#placeholderOf(text);
-    let shown = text
+    if (isDocument(text) || isCredential(name, text)) return this.placeholderOf(text);
+    return text
       .replace(BASE64, (code) =>
-        isDocument(Buffer.from(code, "base64").toString()) ? this.#placeholderOf(code) : code,
+        isDocument(Buffer.from(code, "base64").toString()) ? this.placeholderOf(code) : code,
       )
-      .replace(TOKENS, (token) => (NO_VALUE.test(token) ? token : this.#placeholderOf(token)));
-    if (/[:=]/.test(shown)) for (const form of ASSIGNMENTS) shown = this.#hideAssigned(shown, form);
-    return shown;
+      .replace(TOKENS, (token) => (NO_VALUE.test(token) ? token : this.placeholderOf(token)));
   }
 
-  #hideAssigned(text: string, form: RegExp): string {
-    let shown = "";
-    let end = 0;
-    for (const { 1: name = "", 2: value = "", indices } of text.matchAll(form)) {
-      const start = indices?.[2]?.[0] ?? 0;
-      if (start < end || !isCredential(name, value)) continue;
-      shown += text.slice(end, start) + this.#placeholderOf(value);
-      end = start + value.length;
-    }
-    return shown + text.slice(end);
+  #withhold(lines: readonly string[], { isAnswer, isProse }: Place): readonly string[] {
+    if (!this.#withholdsLines || (isProse && !isAnswer)) return lines;
+    const hide = (text: string): string => (NO_VALUE.test(text) ? text : this.placeholderOf(text));
+    return withholdLines(lines, { hide, isProse });
   }
 
-  #placeholderOf(value: string): string {
+  placeholderOf(value: string): string {
     const placeholder =
       this.#placeholders.get(value) ?? `${HIDDEN}hidden-${this.#placeholders.size + 1}${HIDDEN}`;
     this.#placeholders.set(value, placeholder);
     return placeholder;
   }
+}
+
+function placeOf(key: string, place: Place): Place {
+  const { isAnswer } = place;
+  return (isAnswer ? QUOTES : CAUSES).has(key) ? { isAnswer, isProse: !isAnswer } : place;
 }
 
 function isDocument(text: string): boolean {
@@ -106,7 +143,12 @@ function isDocument(text: string): boolean {
 function isCredential(name: string, value: string): boolean {
   // An annotation such as `…/auth-secret` names a Secret. Of a URL, only the password is hidden.
   if (/\/.*secret$/.test(name) || NO_VALUE.test(value)) return false;
-  return isSecretValue(name.replaceAll(/[.-]/g, "_"), value.replaceAll("://", ""));
+  const last = name.split(/[/[]/).at(-1) ?? "";
+  const isTelling = hasCredentialWord(last) && !ABOUT_CREDENTIAL.test(last);
+  return isSecretValue(
+    isTelling ? "PASSWORD" : name.replaceAll(/[.-]/g, "_"),
+    value.replaceAll("://", ""),
+  );
 }
 
 /** The name of an argument that follows a flag, as in `["--password", "…"]`. */

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { AnswerMask } from "./answer-mask.js";
 import { restoreHiddenValues } from "./restore-hidden-values.js";
 
 const HIDDEN = "***hidden-7***";
@@ -11,7 +12,7 @@ const LIVE = app({
 
 it("restoreHiddenValues() finds a variable by its name", () => {
   const edited = (value: string) => app({ env: [{ name: "NEW" }, { name: "TOKEN", value }] });
-  expect(restoreHiddenValues(edited(HIDDEN), LIVE)).toEqual(edited("one"));
+  expect(restoreHiddenValues(edited(HIDDEN), LIVE, new AnswerMask())).toEqual(edited("one"));
 });
 
 it.each([
@@ -19,6 +20,7 @@ it.each([
   { args: ["--name", HIDDEN] },
   { url: `db://a:${HIDDEN}@other` },
   { url: "db:***cut***" },
+  { [HIDDEN]: "a" },
 ])("restoreHiddenValues() refuses %j", (spec) => {
-  expect(() => restoreHiddenValues(app(spec), LIVE)).toThrow("hidden");
+  expect(() => restoreHiddenValues(app(spec), LIVE, new AnswerMask())).toThrow("hidden");
 });

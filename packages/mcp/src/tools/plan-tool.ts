@@ -18,6 +18,7 @@ import {
   recordRequest,
   writtenName,
 } from "../changes/planned-write.js";
+import type { AnswerMask } from "../secrets/answer-mask.js";
 import { restoreHiddenValues } from "../secrets/restore-hidden-values.js";
 import { defineTool, NAMESPACE, type Tool, type ToolSession } from "./tool.js";
 
@@ -40,8 +41,9 @@ export function planTool(changes: AgentChanges | undefined): Tool {
         .describe("YAML or JSON text; not a file name or URL"),
       namespace: NAMESPACE,
     }),
-    run: async (session, { manifests }, secrets) => {
-      const read = await readObjects(session, parse(manifests));
+    run: async (given, { manifests, namespace }, secrets) => {
+      const session = { ...given, isNamespaceGiven: false }; // The server's `-n` is only a default.
+      const read = await readObjects(session, parse(manifests), { namespace, secrets });
       for (const { target, live } of read) secrets.add(target.object, live);
       const { objects, errors, predict } = await planManifests(
         session,
@@ -80,14 +82,19 @@ function parse(text: string): readonly Manifest[] {
 async function readObjects(
   session: ToolSession,
   manifests: readonly Manifest[],
+  { namespace, secrets }: { readonly namespace: string | undefined; readonly secrets: AnswerMask },
 ): Promise<readonly PlannedWrite[]> {
   const writes: PlannedWrite[] = [];
   for (const manifest of manifests) {
     const target = manifestTarget(manifest, session);
     if (target.name === "")
       throw new ObjectError(`manifests: ${target.place}: expected metadata.name`);
+    if (namespace !== undefined && (target.namespace ?? namespace) !== namespace)
+      throw new ObjectError(
+        `manifests: ${target.place}: namespace "${target.namespace}", expected "${namespace}": leave out the argument namespace`,
+      );
     const live = await ifFound(session.calls.get(target.resource, keyOfTarget(target)));
-    const object = restoreHiddenValues(withoutServerFields(target.object), live);
+    const object = restoreHiddenValues(withoutServerFields(target.object), live, secrets);
     const write = { target: { ...manifest, ...target, object }, live };
     if (writes.map(writtenName).includes(writtenName(write)))
       throw new ObjectError(`manifests: ${writtenName(write)} occurs twice, expected once`);

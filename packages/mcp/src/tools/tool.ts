@@ -2,7 +2,7 @@
 import type { Session } from "@sagong/client/session";
 import type { InquirySession } from "@sagong/insight/inquiry";
 import * as z from "zod";
-import type { QuotedSecrets } from "../secrets/quoted-secrets.js";
+import type { AnswerMask } from "../secrets/answer-mask.js";
 
 export type ToolSession = Session & InquirySession;
 
@@ -17,7 +17,7 @@ export interface Tool<I extends ToolInput = ToolInput> {
   /** With `read`, credentials are already hidden in the responses of the API server. */
   readonly access: "read" | "dry-run" | "write";
   readonly inputSchema: z.ZodType<I>;
-  run(session: ToolSession, input: I, secrets: QuotedSecrets): Promise<ToolReply>;
+  run(session: ToolSession, input: I, secrets: AnswerMask): Promise<ToolReply>;
 }
 
 export interface ToolReply {
