@@ -39,6 +39,7 @@ export const JOURNEYS = [
   "test/machines/shop.test.ts",
   "test/fuzz/fuzz.test.ts",
   "test/kubernetes/mcp.test.ts",
+  "test/kubernetes/mcp-secrets.test.ts",
   "test/kubernetes/conformance/pods.test.ts",
   "test/compose-config/compose-config.test.ts",
   "test/machines/operating.test.ts",

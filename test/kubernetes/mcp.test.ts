@@ -24,7 +24,7 @@ const SERVERS = REPEATS_ALL && hasOriginalCluster() ? ["Sagong", "kube-apiserver
 const LIMIT_BYTES = 12_000;
 /** Every credential of this file has this word. */
 const CANARY = "canary";
-const PASSWORD = `${CANARY}-in-a-secret`;
+const PASSWORD = `${CANARY}-in-a-vault`;
 const LEAK = new RegExp(`${CANARY}|${btoa(CANARY)}`);
 
 const keyOf = (name: string) => ({ namespace: "default", name });

@@ -57,9 +57,10 @@ export class AnswerMask {
   add(...objects: readonly (KubeObject | undefined)[]): void {
     for (const object of objects.filter((one) => one !== undefined)) {
       this.#secrets.add(object);
-      const filter = new CredentialFilter({ withholdsLines: false });
-      filter.hideInAnswer(object);
-      for (const value of filter.values) this.#printable.add(value);
+      const filter = new CredentialFilter();
+      filter.hideInAnswer({ object });
+      for (const value of filter.values)
+        this.#printable.add(value.replaceAll(/^["']|["',;]+$/g, ""));
       for (const [, value] of entriesOfSecret(object))
         this.#printable.add(value).add(Buffer.from(value).toString("base64"));
     }

@@ -65,11 +65,6 @@ interface Place {
 
 export class CredentialFilter {
   readonly #placeholders = new Map<string, string>();
-  readonly #withholdsLines: boolean;
-
-  constructor({ withholdsLines = true }: { readonly withholdsLines?: boolean } = {}) {
-    this.#withholdsLines = withholdsLines;
-  }
 
   /** The values that were hidden so far. */
   get values(): readonly string[] {
@@ -118,7 +113,7 @@ export class CredentialFilter {
   }
 
   #withhold(lines: readonly string[], { isAnswer, isProse }: Place): readonly string[] {
-    if (!this.#withholdsLines || (isProse && !isAnswer)) return lines;
+    if (isProse && !isAnswer) return lines;
     const hide = (text: string): string => (NO_VALUE.test(text) ? text : this.placeholderOf(text));
     return withholdLines(lines, { hide, isProse });
   }
