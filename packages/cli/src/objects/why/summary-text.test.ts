@@ -1,6 +1,6 @@
 import type { Answer } from "@sagong/insight/why";
 import { expect, it } from "vitest";
-import { healthySummary } from "./summary-text.js";
+import { gapsText, healthySummary } from "./summary-text.js";
 
 const WELL: Answer = { about: "deployment/web", isWell: true, text: "is ready" };
 const VIEW = { nodes: false };
@@ -13,6 +13,15 @@ it.each([
   const text = healthySummary(answers, ["the pods: too many requests"], VIEW);
   expect(text).toMatch(/incomplete|what could be read/);
   expect(text).not.toContain("healthy");
+});
+
+it("the gaps name two unread logs, and count the others", () => {
+  const logs = ["a", "b", "c", "d"].map((name) => `the log of pod/${name}`);
+  expect(gapsText([...logs, "the nodes"]).match(/(?<=Not checked: ).*/g)).toEqual([
+    ...logs.slice(0, 2),
+    "the nodes",
+    "2 more logs",
+  ]);
 });
 
 it("a summary calls all objects healthy only without a recent change", () => {

@@ -1,12 +1,20 @@
 /** The lines of `sagong why` before and after the problems. Pure. */
-import { escapeLine } from "@sagong/base";
+import { escapeLine, formatCount } from "@sagong/base";
 import { explanationText, type ExplanationView, withOwnNamespace } from "@sagong/insight/text";
 import { type Answer, findDoubts, findNotes, NOT_EXAMINED } from "@sagong/insight/why";
 
 const MAX_NOTES = 5;
+const MAX_LOG_GAPS = 2;
 
+/** One cause often hides many logs, and their list would push the problems off the screen. */
 export function gapsText(gaps: readonly string[]): string {
-  return gaps.map((one) => `Not checked: ${escapeLine(one)}\n`).join("");
+  const more = gaps.filter((one) => one.startsWith("the log of ")).slice(MAX_LOG_GAPS);
+  return [
+    ...gaps.filter((one) => !more.includes(one)),
+    ...(more.length > 0 ? [formatCount(more.length, "more log")] : []),
+  ]
+    .map((one) => `Not checked: ${escapeLine(one)}\n`)
+    .join("");
 }
 
 /** Calls objects healthy only if the answer has no gap. */
