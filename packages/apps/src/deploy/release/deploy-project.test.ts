@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
 import { deploy } from "./deploy-project.js";
 import { loadDeployedProject } from "./deployed-project.js";
-import { explainFailure } from "./explain-failure.js";
+import { explainFailure, RolloutError } from "./explain-failure.js";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-plans-"));
 /** No registry is asked for an image with a digest. */
@@ -103,6 +103,16 @@ it("deploy() warns about each VOLUME of an image that has no mount", async () =>
   expect(plan.match(/^Warning: .* VOLUME \S+/gm)).toEqual([
     "Warning: services.db: the image has VOLUME /state,",
   ]);
+});
+
+it("explainFailure() keeps the service's name in the reason, even if a secret equals it", async () => {
+  const object = { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "postgres" } };
+  const workload = { object, title: "postgres" } as RolloutError["workload"];
+  const text = "fails with postgres1: sagong why statefulset/postgres\nuser postgres";
+  const error = new RolloutError(workload, text, undefined);
+  const failure = await explainFailure(cluster.session("name"), error, ["postgres", "postgres1"]);
+  expect(failure.reason).toContain("postgres fails with ***: sagong why statefulset/postgres");
+  expect(failure.details[0]).toBe("user ***");
 });
 
 it("explainFailure() hides a password that is only a part of a secret", async () => {

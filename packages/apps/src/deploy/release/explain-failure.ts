@@ -6,7 +6,7 @@ import { errorText } from "@sagong/base";
 import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, errorLine, type Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
-import { explanationText, maskSecrets } from "@sagong/insight/text";
+import { createSecretMask, explanationText } from "@sagong/insight/text";
 import { withoutHelp } from "@sagong/insight/why";
 import { useComposeFieldNames } from "../../project/compose-fields.js";
 import { objectName, podTemplateOf } from "../../project/object-kinds.js";
@@ -45,9 +45,13 @@ export async function explainFailure(
     );
     lines.push(...text.split("\n").filter((line) => line !== ""));
   }
+  // A user of the database is often named like its service, and the reason's command needs that name.
+  const name = error instanceof RolloutError ? error.workload.object.metadata.name : undefined;
+  const maskReason = createSecretMask(secrets, (run) => (run === name ? run : "***"));
+  const mask = createSecretMask(secrets);
   const [reason = "", ...details] = lines
     .slice(0, LINES_MAX)
-    .map((line) => maskSecrets(line, secrets))
+    .map((line, at) => (at === 0 ? maskReason(line) : mask(line)))
     .map((line) => line.replaceAll(/(@sha256:[a-f\d]{12})[a-f\d]{52}/g, "$1"))
     .map((line) => line.slice(0, LINE_LENGTH_MAX));
   return { reason, details };
