@@ -27,8 +27,12 @@ if (!flags["no-build"]) prepare();
 // Imported after the build, which creates this module.
 const { shrinkYear, simulateYear } = await import("../../test/dist/deploy/year/simulate-year.js");
 
-let [failures, commands] = [0, 0];
-for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed++) {
+let [count, failures, commands] = [0, 0, 0];
+const stop = new AbortController();
+// The figures are still printed.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort());
+for (; count < flags.seeds && !stop.signal.aborted; count++) {
+  const seed = flags.seed + count;
   const options = { seed, length: flags.steps };
   let result = await simulateYear(options);
   commands += result.trace.filter((entry) => entry.startsWith("$")).length;
@@ -43,6 +47,6 @@ for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed++) {
 const { user, system } = process.cpuUsage();
 const seconds = Math.round((user + system) / 1e6);
 console.log(
-  `${flags.seeds - failures} of ${flags.seeds} histories kept all promises: ${commands} commands, ${seconds} s of CPU time`,
+  `${count - failures} of ${count} histories kept all promises: ${commands} commands, ${seconds} s of CPU time`,
 );
-process.exitCode = failures === 0 ? 0 : 1;
+process.exitCode = failures === 0 && count === flags.seeds ? 0 : 1;

@@ -24,7 +24,7 @@ import {
 
 const IMAGE = "local/year";
 const DATA_PATH = "/var/lib/postgresql/data";
-const VOLUMES = "/var/lib/sagong/.sagong/volumes";
+const VOLUMES = "/var/lib/sagong/.sagong/node/volumes";
 const PATIENCE_MS = 240_000;
 const POLL_MS = 1_000;
 /** A cut comes this long after the plan, for each of its moments. */

@@ -11,14 +11,7 @@ import {
 } from "./project.js";
 import { ensure, Ledger, type PromiseName } from "./promises.js";
 import type { Step } from "./steps.js";
-import {
-  type Answer,
-  type CommandOptions,
-  type Cut,
-  SERVERS,
-  STAGING_KEY,
-  type World,
-} from "./world.js";
+import { type Answer, type CommandOptions, SERVERS, STAGING_KEY, type World } from "./world.js";
 
 interface Checkout {
   readonly folder: string;
@@ -118,7 +111,7 @@ class User {
       case "restore": {
         if (volume === undefined || !(await this.#hasBackups([volume], live))) return;
         const place = step.server === undefined ? [] : ["--server", pick(SERVERS, step.server)];
-        return this.#restore(["backup", "restore", volume, ...place], step.cut);
+        return this.#restore(["backup", "restore", volume, ...place], { cut: step.cut });
       }
       case "remove volume": {
         const unused = [...ledger.rows.keys()].filter((one) => !used.includes(one));
@@ -202,10 +195,14 @@ class User {
   }
 
   /** The manual says to repeat a restore that was interrupted. */
-  async #restore(words: readonly string[], cut?: Cut, promise?: PromiseName): Promise<void> {
+  async #restore(
+    words: readonly string[],
+    { cut, ...options }: Partial<CommandOptions>,
+    promise?: PromiseName,
+  ): Promise<void> {
     const line = [...words, "--yes"];
     const first = cut && (await this.#type(line, { cut }));
-    const { output } = first?.code === 0 ? first : await this.#succeed(line, {}, promise);
+    const { output } = first?.code === 0 ? first : await this.#succeed(line, options, promise);
     await this.ledger.checkBackups();
     await this.ledger.checkCopies();
     for (const [, volume = "", id = ""] of output.matchAll(/^ +(\S+): the \w+ of backup (\w+)/gm)) {
@@ -238,7 +235,7 @@ class User {
       const OTHER = SERVERS.find((one) => one !== server) ?? "";
       for (const VOLUME of named) {
         const words = advice.map((word) => ({ VOLUME, OTHER })[word] ?? word);
-        if (volumesOf(live).includes(VOLUME)) await this.#restore(words, undefined, "advice-works");
+        if (volumesOf(live).includes(VOLUME)) await this.#restore(words, {}, "advice-works");
         else await this.#removeVolume(VOLUME);
       }
       const last = await remove("--yes");
@@ -266,7 +263,7 @@ class User {
         ensure(found !== undefined, "advice-works", `nothing leads to the backup:\n${output}`);
         return found;
       });
-      await this.#restore(advice, undefined, "advice-works");
+      await this.#restore(advice, { isPrinted: true }, "advice-works");
     }
     for (const [volume] of unused) await this.#removeVolume(volume);
     if (edits.length > 0) {
@@ -291,7 +288,7 @@ class User {
     const { folder = this.#own.folder } = options;
     const answer = this.#log(words, await this.#world.sagong(words, { ...options, folder }));
     for (const question of isQuestion(words) ? [] : findAdvice(answer.output).filter(isQuestion))
-      await this.#succeed(question, { folder }, "advice-works");
+      await this.#succeed(question, { folder, isPrinted: true }, "advice-works");
     return answer;
   }
 

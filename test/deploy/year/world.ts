@@ -9,6 +9,8 @@ export interface Cut {
 export interface CommandOptions {
   readonly folder: string;
   readonly cut?: Cut | undefined;
+  /** Whether another command has printed the words. The world then adds no flag. */
+  readonly isPrinted?: boolean;
   /** Runs at the same time, and builds after the command has built. */
   readonly meanwhile?: (() => Promise<unknown>) | undefined;
 }

@@ -14,7 +14,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
       },
     ],
     expects: ["one-writer"],
-    hints: {},
+    hints: { seed: 2 },
     simulation: "year",
   },
   {
@@ -24,7 +24,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     file: "packages/apps/src/deploy/release/resolve-images.ts",
     edits: [{ find: "const own = built.get(fullName(name));", replace: "const own = undefined;" }],
     expects: ["runs-what-was-built"],
-    hints: {},
+    hints: { seed: 2 },
     simulation: "year",
   },
   {
@@ -36,7 +36,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
       { find: "const isScheduled = !isForced &&", replace: "const isScheduled = isForced ||" },
     ],
     expects: ["good-backup"],
-    hints: {},
+    hints: { seed: 1 },
     simulation: "year",
   },
   {
@@ -46,7 +46,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     file: "packages/node/src/agent/backups/run-hook.ts",
     edits: [{ find: "withPipefail(parseBackupHook(hook))", replace: "parseBackupHook(hook)" }],
     expects: ["good-backup"],
-    hints: {},
+    hints: { seed: 11 },
     simulation: "year",
   },
   {
@@ -56,7 +56,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     file: "packages/orchestrator/src/machine/remove-machine.ts",
     edits: [{ find: "if (!(await confirm()))", replace: "if (false)" }],
     expects: ["last-copy"],
-    hints: {},
+    hints: { seed: 7 },
     simulation: "year",
   },
   {
@@ -71,7 +71,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
       },
     ],
     expects: ["advice-works"],
-    hints: {},
+    hints: { seed: 6 },
     simulation: "year",
   },
 ];

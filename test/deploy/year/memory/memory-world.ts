@@ -149,7 +149,8 @@ class MemoryWorld implements World {
       await other;
       meanwhile = undefined;
       process.chdir(folder);
-      if (method !== "GET" && !path.includes("dryRun") && writes++ === cut?.after) {
+      const isChange = method !== "GET" && !/dryRun|\/leases|\/images\//.test(path);
+      if (isChange && writes++ === cut?.after) {
         isKilled = cut.signal === "SIGKILL";
         interrupt.abort();
       }
@@ -159,7 +160,7 @@ class MemoryWorld implements World {
       void (output += isKilled ? "" : String(text));
     const command = await COMMANDS.get(name)?.();
     if (!command) return { code: 2, output: `unknown command ${name}\n` };
-    const needsServers = PROJECT_COMMANDS.includes(name) && !args.includes("--kubeconfig");
+    const needsServers = PROJECT_COMMANDS.includes(name) && !options.isPrinted;
     process.chdir(folder);
     try {
       const code = await command([...args, ...(needsServers ? ["--kubeconfig", KUBECONFIG] : [])], {
