@@ -187,7 +187,7 @@ class MemoryWorld implements World {
     const server = this.#servers.get(node ?? "");
     if (!server) throw new ApiError("ServiceUnavailable", "the node does not answer");
     const answer = JSON.stringify(await this.#askAgent(server, route, request));
-    return Readable.from([Buffer.from(answer)]) as IncomingMessage; // Callers read only the body.
+    return Object.assign(Readable.from([Buffer.from(answer)]), { headers: {} }) as IncomingMessage; // Callers read no other field.
   }
 
   async removeServer(name: string, flags: readonly string[]): Promise<Answer> {
