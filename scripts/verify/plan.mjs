@@ -23,6 +23,7 @@ const HELP = `npm run verify -- plan [flags] [-- flags of sagong start]
   --clusters N     clusters that run side by side; each has the next seed (default 3)
   --original       use kube-apiserver with its own controller manager and scheduler (needs root).
                    With an even seed, users of one namespace predict what they may change
+  --edits TEXT     try only the edits whose title matches this regular expression
   --patience N     seconds for which a difference must last (default 200)
   --without NAME   plant a fault: the copy lacks this controller, such as StatefulSetController
   --port-offset N  number to add to every port of the first cluster (default 0)
@@ -34,6 +35,7 @@ Exit code: 0 no difference; 1 differences; 2 a wrong command line.
 Examples:
   npm run verify -- plan --changes 50 --seed 7
   npm run verify -- plan --original
+  npm run verify -- plan --original --edits 'retention|owners|ephemeral'
   npm run verify -- plan --changes 3 --patience 10 --without StatefulSetController`;
 
 /** Edits between the creation and the deletion of a shop. */
@@ -47,6 +49,7 @@ const { flags, words: clusterFlags } = readCommandLine(
     seed: { type: "whole", default: 1 + Math.floor(Math.random() * 1e9), min: 0 },
     clusters: { type: "whole", default: 3 },
     patience: { type: "number", default: 200 },
+    edits: { type: "string" },
     original: { type: "boolean" },
     without: { type: "string" },
     "port-offset": { type: "whole", default: 0, min: 0 },
@@ -144,7 +147,13 @@ async function runCluster(index) {
 function generateChanges(seed, count, milliCpu) {
   const random = seededRandom(seed);
   const isOriginal = Boolean(flags.original);
-  const setting = { milliCpu, webhooks, isOriginal, hasUser: isOriginal && seed % 2 === 0 };
+  const setting = {
+    milliCpu,
+    webhooks,
+    isOriginal,
+    titles: new RegExp(flags.edits ?? ""),
+    hasUser: isOriginal && seed % 2 === 0,
+  };
   const changes = [];
   for (let shop = 1; changes.length < count; shop++)
     changes.push(...lifeOfShop(random, { name: String(shop), edits: EDITS, ...setting }));
@@ -165,11 +174,11 @@ function report() {
       `${count(({ prediction }) => prediction.outcome.repairs.length)} repair something.`,
     ].join(" "),
   );
+  console.log(`Changes with differences: ${count(({ differences }) => differences.length)}`);
   const breaks = results.flatMap(({ prediction }) => prediction.outcome.breaks);
   const lost = (/** @type {string} */ kind) =>
     breaks.filter(({ isLoss, about }) => isLoss && about.startsWith(`${kind}/`)).length;
   console.log(
     `Named as deleted: ${lost("persistentvolumeclaim")} claims and ${lost("persistentvolume")} volumes, by ${count(({ prediction }) => prediction.outcome.breaks.some(({ isLoss }) => isLoss))} changes. Refused next pods: ${breaks.filter(isAboutNextPod).length}`,
   );
-  console.log(`Changes with differences: ${count(({ differences }) => differences.length)}`);
 }

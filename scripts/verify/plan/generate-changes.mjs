@@ -9,6 +9,7 @@
 import { DataEdits } from "./data-edits.mjs";
 import * as make from "./manifests.mjs";
 import { HOSTNAME, manifest, workload, ZONE } from "./manifests.mjs";
+import { networkEdits } from "./network-edits.mjs";
 import * as rule from "./rule-manifests.mjs";
 
 /**
@@ -23,6 +24,7 @@ import * as rule from "./rule-manifests.mjs";
  * @property {number} milliCpu The size of a node.
  * @property {{ url: string, caBundle: string }} webhooks
  * @property {boolean} isOriginal
+ * @property {RegExp} titles The edits to choose from.
  * @property {boolean} hasUser Whether a user of one namespace predicts what that user may change.
  */
 
@@ -58,6 +60,8 @@ class Shop {
   #random;
   #setting;
   #counter = 1;
+  /** @type {import("./data-edits.mjs").ShopAccess} */
+  #access;
   #data;
   /** More than half of a node, so that each node has room for one such pod. */
   #big;
@@ -71,11 +75,12 @@ class Shop {
     this.namespace = `shop-${name}`;
     this.team = `team-${name}`;
     this.#big = setting.hasUser ? "5m" : `${Math.round(setting.milliCpu * 0.6)}m`;
-    this.#data = new DataEdits({
+    this.#access = {
       namespace: this.namespace,
       pick: (choices) => this.#pick(choices),
       set: (app, fields) => this.#set(app, fields),
-    });
+    };
+    this.#data = new DataEdits(this.#access);
   }
 
   /** @returns {readonly Manifest[]} */
@@ -112,10 +117,13 @@ class Shop {
 
   /** @returns {Change} */
   edit() {
-    const { isOriginal, hasUser } = this.#setting;
+    const { isOriginal, hasUser, titles } = this.#setting;
     const edits = [
       ...this.#workloadEdits(),
-      ...this.#networkEdits(),
+      ...networkEdits(this.#access, {
+        hasUser,
+        onService: () => this.#deletable.add("service/web"),
+      }),
       ...this.#clusterEdits(),
     ].filter(
       ([title]) =>
@@ -123,7 +131,11 @@ class Shop {
         !(hasUser && UNKNOWN_TO_USERS.test(title)),
     );
     const ofRules = [...this.#ruleEdits(), ...this.#ruledEdits()];
-    const [title, edit] = this.#pick(this.#pick([edits, edits, ofRules, this.#data.edits()]));
+    const groups = [edits, edits, ofRules, this.#data.edits()]
+      .map((group) => group.filter(([title]) => titles.test(title)))
+      .filter((group) => group.length > 0);
+    if (groups.length === 0) throw new Error(`--edits=${titles.source}: no edit has such a title`);
+    const [title, edit] = this.#pick(this.#pick(groups));
     const action = edit();
     return { title, ...action, user: hasUser ? userFor(action, this.namespace) : undefined };
   }
@@ -291,58 +303,6 @@ class Shop {
             this.#set("worker", version()),
           ),
       ],
-    ];
-  }
-
-  /** @returns {[string, () => Action][]} */
-  #networkEdits() {
-    const { namespace } = this;
-    const service = (/** @type {object} */ fields) => {
-      this.#deletable.add("service/web");
-      return applying(
-        make.service(namespace, { app: "web", port: 80, targetPort: "http", ...fields }),
-      );
-    };
-    const backends = [
-      {},
-      {},
-      { name: "wbe" },
-      { port: 81 },
-      this.#setting.hasUser ? {} : { className: "nginx" },
-    ];
-    const peers = [[], [{}], [{ from: [{ podSelector: { matchLabels: { app: "db" } } }] }]];
-    return [
-      ["change the selector", () => service({ app: this.#pick(["web", "wbe"]) })],
-      [
-        "change a port of the service",
-        () =>
-          service(
-            this.#pick([
-              { port: 81 },
-              { targetPort: 8080 },
-              { targetPort: 9090 },
-              { targetPort: "htp" },
-              {},
-            ]),
-          ),
-      ],
-      [
-        "change the port of web",
-        () => applying(this.#set("web", { port: this.#pick([8080, 9090]) })),
-      ],
-      [
-        "edit the ingress",
-        () =>
-          applying(
-            make.ingress(namespace, {
-              name: "web",
-              port: 80,
-              className: "sagong",
-              ...this.#pick(backends),
-            }),
-          ),
-      ],
-      ["edit the network policy", () => applying(make.networkPolicy(namespace, this.#pick(peers)))],
     ];
   }
 
