@@ -35,7 +35,7 @@ const ONLY_IN_SAGONG = ["wait for a job", "import a Compose project"];
 /** Edits whose outcome depends on nodes, volumes or the ingress controller, which a user cannot read. */
 const UNKNOWN_TO_USERS =
   /request|large pods|preempt|apart|pin pods|use a claim|daemon set|node|network policy/;
-const KINDS_OF_ADMINISTRATORS = /Namespace|Role|Quota|LimitRange|Widget/;
+const KINDS_OF_ADMINISTRATORS = /Role|Quota|LimitRange|Widget/;
 
 /**
  * Yields the changes of one shop.
@@ -90,9 +90,7 @@ class Shop {
       ...NODE_NAMES.map((name) => nodeManifest(name, [])),
       ...[namespace, team].map((name) => manifest("v1 Namespace", name)),
       manifest("scheduling.k8s.io/v1 PriorityClass", "urgent", { value: 1000 }),
-      ...this.#ruleEdits()
-        .filter(([title]) => !title.includes("Security"))
-        .flatMap(([, edit]) => edit().apply),
+      ...this.#ruleEdits().flatMap(([, edit]) => edit().apply),
       manifest("v1 ServiceAccount", `${namespace}/reader`),
       this.#set("reader", { pod: { serviceAccountName: "reader" } }),
       rule.definition(namespace, rule.FIELDS),
@@ -165,11 +163,6 @@ class Shop {
       ],
       ["edit the validating webhook", () => hook({ app: mostly("guarded") })],
       ["edit the mutating webhook", () => hook({ app: mostly("injected"), patch: patch() })],
-      [
-        "edit Pod Security",
-        () =>
-          applying(rule.podSecurity(this.team, this.#pick(["baseline", "baseline", "restricted"]))),
-      ],
       ["edit the role", () => applying(...rule.rights(namespace, "Role", grant()))],
       ["edit the cluster role", () => applying(...rule.rights(namespace, "ClusterRole", grant()))],
     ];

@@ -40,12 +40,6 @@ export function validatingPolicy(namespace, apps) {
   ];
 }
 
-/** @param {string} name @param {string} level */
-export function podSecurity(name, level) {
-  const labels = { "pod-security.kubernetes.io/enforce": level };
-  return { ...manifest("v1 Namespace", name), metadata: { name, labels } };
-}
-
 /** Changes the pods of `mutated`. @param {string} namespace @param {string} version @param {string} patch */
 export function mutatingPolicy(namespace, version, patch) {
   const { path, value } = PATCHES[patch] ?? {};
