@@ -6,7 +6,7 @@
  * The table outlives the process. The next ingress removes it, and its ports expire by themselves.
  */
 import { isIPv4 } from "node:net";
-import { runTool } from "./run-tool.js";
+import { Nftables } from "./nftables.js";
 
 export interface Detour {
   readonly ports: readonly number[];
@@ -20,12 +20,12 @@ const REMOVAL = `table ${TABLE}\ndelete table ${TABLE}\n`;
 const EXPIRY = "5m";
 
 export async function openDetour(detour: Detour): Promise<void> {
-  await runTool("nft", ["-f", "-"], formatDetour(detour));
+  await new Nftables().run(formatDetour(detour));
 }
 
 /** Forwarded connections stay open. */
 export async function closeDetour(): Promise<void> {
-  await runTool("nft", ["-f", "-"], REMOVAL);
+  await new Nftables().run(REMOVAL);
 }
 
 /**
