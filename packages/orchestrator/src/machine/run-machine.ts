@@ -4,9 +4,7 @@
  * to requests from the cluster.
  */
 import { join } from "node:path";
-import { NODES } from "@sagong/api";
-import { SERVICE_RESTART } from "@sagong/api/extensions";
-import { anySignal, delay, errorText, seededRandom, untilAborted } from "@sagong/base";
+import { anySignal, delay, seededRandom, untilAborted } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { exitOnRestart, isRestart, RESTART_VARIABLE } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
@@ -32,6 +30,7 @@ import { MachineTasks } from "./machine-tasks.js";
 import { watchQuorum } from "./majority-watch.js";
 import type { OpenedMachine } from "./open-machine.js";
 import { restartComponents } from "./restart-parts.js";
+import { announceRestart, endRestart } from "./restart-mark.js";
 
 /**
  * Maximum wait for the cluster's first answer. This is long enough to notice that one machine is
@@ -67,40 +66,18 @@ export async function runMachine(
     // Commands that follow the start find the control plane by the role of its nodes.
     if (tasks) await untilAborted(tasks.registered, signal);
     if (isAlone) await removeLostMachines(layout, dependencies);
-    if (isService) await markRestart(layout, null, dependencies);
+    if (isService) await endRestart(layout, { ...dependencies, signal });
   } catch (error) {
     await cluster.close();
     throw error;
   }
   const endBackups = await startMachineBackups(layout, dependencies);
   const close = async (): Promise<void> => {
-    if (isRestart(dependencies.signal)) await markRestart(layout, "", dependencies);
+    if (isRestart(dependencies.signal)) await announceRestart(layout, dependencies);
     await endBackups();
     await cluster.close();
   };
   return { ...cluster, lost: tasks?.removed, close };
-}
-
-const MARK_MS = 5_000;
-
-/** Keeps the cluster from giving up the pods while their agent is away. `null` ends this. */
-async function markRestart(
-  { kubeconfig, machine: name = "" }: ClusterLayout,
-  value: "" | null,
-  { clock, progress }: Pick<ClusterDependencies, "clock" | "progress">,
-): Promise<void> {
-  const { client } = connectAsAdmin(kubeconfig, clock);
-  const limit = new AbortController();
-  const timer = clock.schedule(MARK_MS, () => limit.abort(new Error("no answer in time")));
-  const patch = { metadata: { annotations: { [SERVICE_RESTART]: value } } };
-  try {
-    await client.patch(NODES, { name }, patch, { type: "merge", signal: limit.signal });
-  } catch (error) {
-    progress.say(`Cannot change the node's annotation ${SERVICE_RESTART}: ${errorText(error)}`);
-  } finally {
-    timer.cancel();
-    await client.close();
-  }
 }
 
 /** Starts the machine's automatic backups, if it has any. Returns the function that ends them. */
