@@ -54,6 +54,9 @@ it.each([
   ["stop", "missing required argument"],
   ["--environment ../a ps", "Expected up to 20 lower-case letters"],
   ["logs -n x", "Expected a number of lines"],
+  ["--remove b c", "--remove: expected one flag for each server, got c without one"],
+  ["--remove b --replace c", "cannot be used with"],
+  ["--remove b --via=-V", 'server "-V": expected user@host'],
 ])("refuses sagong deploy %s before it connects", async (line, message) => {
   expect(
     (await typeCommand(deployCommand, line.split(" "), new AbortController().signal)).err,
