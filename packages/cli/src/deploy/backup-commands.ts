@@ -98,8 +98,8 @@ export const backupListCommand: Command = async (args, io) => {
   return code;
 };
 
-export const backupRestoreCommand: Command = (args, io) => {
-  const program = addRestoreFlags(createProgram("sagong backup restore-volumes", io))
+export const backupRestoreCommand: Command = (args, plainIo) => {
+  const program = addRestoreFlags(createProgram("sagong backup restore-volumes", plainIo))
     .description(
       "Restore the volumes of a deployed app, and restart their pods. The volumes of a lost server move to another one. The previous data is kept.",
     )
@@ -107,7 +107,7 @@ export const backupRestoreCommand: Command = (args, io) => {
       "after",
       "\nExamples:\n  sagong backup restore-volumes\n  sagong backup restore-volumes data --server b --from 4bba301e",
     );
-  return runWithAdvice({ program, args, io }, async ({ progress: { say } }) => {
+  return runWithAdvice({ program, args, io: plainIo }, async ({ io, progress: { say } }) => {
     const flags = program.opts<RestoreFlags>();
     const file = program.args.find(
       (name) => /[./]/.test(name) && statSync(name, { throwIfNoEntry: false })?.isFile(),
@@ -132,8 +132,8 @@ export const backupRestoreCommand: Command = (args, io) => {
   });
 };
 
-export const backupRehearseCommand: Command = (args, io) => {
-  const program = addRestoreFlags(createProgram("sagong backup rehearse", io))
+export const backupRehearseCommand: Command = (args, plainIo) => {
+  const program = addRestoreFlags(createProgram("sagong backup rehearse", plainIo))
     .description(
       "Restore the volumes of a deployed app into a scratch namespace, and run the restore hooks there. The app and its backups stay unchanged.",
     )
@@ -142,7 +142,7 @@ export const backupRehearseCommand: Command = (args, io) => {
       "after",
       "\nExamples:\n  sagong backup rehearse\n  sagong backup rehearse data --keep",
     );
-  return runWithAdvice({ program, args, io }, async ({ progress: { say } }) => {
+  return runWithAdvice({ program, args, io: plainIo }, async ({ io, progress: { say } }) => {
     const { keep = false, ...flags } = program.opts<RestoreFlags & { readonly keep?: boolean }>();
     const choice = await knownTarget(flags, io);
     return withTarget(choice, io, async (cluster) => {
@@ -224,8 +224,8 @@ function forEachVolume(
   line: { readonly program: Program; readonly args: readonly string[]; readonly io: Io },
   work: (session: Session, app: AppState, volume: AppVolume) => Promise<void>,
 ): Promise<number> {
-  const { program, io } = line;
-  return runWithAdvice(line, async () => {
+  const { program } = line;
+  return runWithAdvice(line, async ({ io }) => {
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
     return withTarget(choice, io, async (target) => {
       const session = withSignal(target.session, io.signal);

@@ -95,8 +95,8 @@ function runVerb(args: readonly string[], io: Io): Promise<number> {
 }
 
 function controlVerb(verb: ControlRequest["verb"], words: string, about: string): Command {
-  return (args, io) => {
-    const program = createProgram(`sagong deploy ${verb}`, io)
+  return (args, plainIo) => {
+    const program = createProgram(`sagong deploy ${verb}`, plainIo)
       .description(about)
       .argument(words)
       .option(
@@ -106,7 +106,7 @@ function controlVerb(verb: ControlRequest["verb"], words: string, about: string)
         TIMEOUT_MS,
       );
     addVerbFlags(program);
-    return runWithAdvice({ program, args, io }, async ({ progress: { say } }) => {
+    return runWithAdvice({ program, args, io: plainIo }, async ({ io, progress: { say } }) => {
       const services = program.args;
       const request =
         verb === "scale"
@@ -130,16 +130,16 @@ function parseCopies(word: string): readonly [service: string, copies: number] {
 function reportVerb<F>(
   command: ObjectCommand<F>,
   args: readonly string[],
-  io: Io,
+  plainIo: Io,
 ): Promise<number> {
   const { name, description, options = [] } = command;
-  const program = createProgram(`sagong deploy ${name}`, io).description(description);
+  const program = createProgram(`sagong deploy ${name}`, plainIo).description(description);
   if (name === "why") program.argument("[subject...]", "a service, TYPE/NAME or a URL");
   addOptions(
     program,
     options.filter(({ short }) => short !== "-f"),
   );
-  return runWithAdvice({ program: addVerbFlags(program), args, io }, async () => {
+  return runWithAdvice({ program: addVerbFlags(program), args, io: plainIo }, async ({ io }) => {
     const flags = program.opts<F & ConnectionFlags>();
     command.check?.(program.args, flags);
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);

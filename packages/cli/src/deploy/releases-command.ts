@@ -29,15 +29,15 @@ const STATE_STYLES: Readonly<Record<string, StyleName>> = {
   replaced: "dim",
 };
 
-export const releasesCommand: Command = (args, io) => {
-  const program = addDeployedProjectFlags(createProgram("sagong releases", io))
+export const releasesCommand: Command = (args, plainIo) => {
+  const program = addDeployedProjectFlags(createProgram("sagong releases", plainIo))
     .description(
       "List the releases of this folder's project. With a number, show the images of that release, and why it failed.",
     )
     .argument("[number]", "number of a release", parseWholeNumber)
     .addOption(reportFormatOption())
     .addHelpText("after", "\nExamples:\n  sagong releases\n  sagong releases 12");
-  return runWithAdvice({ program, args, io }, async () => {
+  return runWithAdvice({ program, args, io: plainIo }, async ({ io }) => {
     const number = program.processedArgs[0] as number | undefined; // The argument's parser returns it.
     const choice = await knownTarget(program.opts<DeployedProjectFlags>(), io);
     const releases = await withTarget(choice, io, ({ session }) =>

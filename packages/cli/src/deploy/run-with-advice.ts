@@ -2,7 +2,7 @@ import { completeAdvice, type DeployedProjectFlags } from "@sagong/apps/deploy";
 import type { Io } from "@sagong/base/terminal";
 import { parseAndRun } from "../dev/verbs/project-flags.js";
 
-/** Like `parseAndRun()`. Each command that is printed gets the flags that choose the project. */
+/** Like `parseAndRun()`. Each command that `work` prints with its own `io` gets the flags that choose the project. */
 export const runWithAdvice: typeof parseAndRun = ({ program, args, io }, work) => {
   const completing =
     (print: Io["out"]): Io["out"] =>

@@ -25,6 +25,7 @@ it.each([
     { environment: "a" },
     "sagong deploy --secure --environment a",
   ],
+  ["sagong why a --at 1h", { kubeconfig: "k" }, "sagong why --kubeconfig k a --at 1h"],
   ["sagong image rm", { kubeconfig: "k" }, "sagong image rm"],
 ])("completeAdvice() completes %s", (text, flags, expected) => {
   expect(completeAdvice(text, flags)).toBe(expected);

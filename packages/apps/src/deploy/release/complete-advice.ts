@@ -8,10 +8,11 @@ import { serversKubeconfig } from "../backups/cluster-flags.js";
 import { type DeployedProjectFlags, selectProject } from "./deployed-project.js";
 
 const VERBS = "ps|logs|exec|run|restart|stop|start|scale|why|status|tunnel";
-const OF_PROJECT = `why|rollback|releases|backup (?:now|list|rehearse|restore(?:-volumes)?)|deploy(?: (?:${VERBS}))?`;
+/** `sagong deploy why` has no `--at`, so that question stays a command for the cluster. */
+const OF_PROJECT = `why(?!.* --(?:at|kubeconfig) )|rollback|releases|backup (?:now|list|rehearse|restore(?:-volumes)?)|deploy(?: (?:${VERBS}))?`;
 /** Captures the command, and the rest of its sentence. */
 const COMMAND = new RegExp(
-  `sagong (?:(${OF_PROJECT})|(delete|label|get|undo))(?![-\\w:])(?=(.*?)(?:sagong |$))`,
+  `sagong (?:(${OF_PROJECT})|(why|delete|label|get|undo))(?![-\\w:])(?=(.*?)(?:sagong |$))`,
   "gm",
 );
 
