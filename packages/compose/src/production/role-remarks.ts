@@ -3,7 +3,7 @@ import { OPTIONAL_PORT_WAIT_MS } from "@sagong/api/extensions";
 import { shortImageName } from "../addresses.js";
 import type { Remarks } from "../source/remarks.js";
 import type { Workload } from "../workload.js";
-import type { ServiceRole, StopReason } from "./service-roles.js";
+import { isWritableData, type ServiceRole, type StopReason } from "./service-roles.js";
 
 const STOP_TEXTS: Readonly<Record<StopReason, string>> = {
   data: "writes to a volume, so a release that changes it stops it first: expect a short downtime",
@@ -24,6 +24,12 @@ export function reportRole(workload: Workload, role: ServiceRole, remarks: Remar
   if (workload.runs === "always") {
     if (stopsFirst === undefined) note(copiesText(workload, replicas));
     else if (replicas === 1) note(STOP_TEXTS[stopsFirst]);
+  }
+  const isShared = replicas > 1 || (replicas === 1 && stopsFirst === undefined);
+  if (workload.runs === "always" && isShared && workload.mounts.some(isWritableData)) {
+    const setting = replicas > 1 ? "deploy.replicas" : "update_config.order";
+    const text = `lets old and new copies write to one volume at once, which damages a database: to prevent that, remove ${setting}`;
+    remarks.addWarning(path, text);
   }
   if (stopsFirst === undefined && awaitedPorts?.ports.length === 0) {
     const seconds = OPTIONAL_PORT_WAIT_MS / 1_000;

@@ -98,7 +98,7 @@ function needsOwnPort({ ports, network }: Workload): boolean {
   return isShared || pod.hostNetwork === true || ports.some(({ hostPort }) => hostPort);
 }
 
-function isWritableData(mount: Mount): boolean {
+export function isWritableData(mount: Mount): boolean {
   return !mount.isReadOnly && (isClaim(mount) || isOutsidePod(mount));
 }
 

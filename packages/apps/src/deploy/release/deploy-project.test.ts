@@ -89,6 +89,17 @@ it("deploy() warns that a renamed volume is empty, but not on the way back", asy
   expect(await release("volumes", { db: db("data") })).not.toContain("empty volume");
 });
 
+it("deploy() warns of a path that loses its volume, and of copies that share one", async () => {
+  const plan = (settings: object) =>
+    release("paths", { db: { ...db("data"), ...settings } }, "", false);
+  await release("paths", { db: db("data") });
+  expect(await plan({ volumes: ["data:/other"] })).toContain("loses what it writes there");
+  expect(await plan({ volumes: ["data:/var"] })).toContain("finds no data there");
+  expect(await plan({ deploy: { replicas: 2 } })).toMatch(/Warning: .* remove deploy.replicas/);
+  const deploy = { update_config: { order: "start-first" } };
+  expect(await plan({ deploy })).toMatch(/Warning: .* remove update_config.order/);
+});
+
 it("deploy() warns about each VOLUME of an image that has no mount", async () => {
   vi.spyOn(process, "getuid").mockReturnValue(1000);
   const store = await ImageStore.open(defaultStoreFolder({ HOME: folder }), realClock());

@@ -2,7 +2,7 @@
  * Keeps the pods of other projects on the same servers away from a Compose project. Pure.
  *
  * A policy can only allow, so the project lets in its own pods and every address that is no pod's.
- * That covers visitors, and the ingress and the nodes, which are programs of the servers.
+ * Visitors have such addresses, and so do the ingress and the nodes, which are programs of the servers.
  */
 import type { KubeObject } from "@sagong/api";
 import type { NetworkPolicy, NetworkPolicyPeer } from "@sagong/api/gen/networking-v1";

@@ -17,6 +17,7 @@ import {
   folderWarnings,
   repositoryFolders,
   takenRouteWarnings,
+  unmountedPathWarnings,
 } from "./plan-warnings.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
 import { compressContent, type StoredRelease } from "./release-store.js";
@@ -106,6 +107,7 @@ export async function planRelease(
       ...notes,
       ...changeWarnings(before, after),
       ...emptyVolumeWarnings(before, planned),
+      ...unmountedPathWarnings(before, planned),
       ...(await checkData(session, planned, before)),
       ...(await checkRoutes(session, after)),
       ...(await checkBackupFolders(session, before, after)),

@@ -95,6 +95,26 @@ export function emptyVolumeWarnings(
   );
 }
 
+/** Finds the paths at which a workload that stays no longer has a volume. */
+export function unmountedPathWarnings(
+  before: readonly KubeObject[],
+  planned: readonly PlannedObject[],
+): readonly string[] {
+  const oldMounts = before.flatMap(claimMountsOf);
+  return planned.flatMap(({ object, title }) => {
+    if (!podTemplateOf(object)) return [];
+    const mounts = claimMountsOf(object);
+    return oldMounts
+      .filter(({ workload }) => workload === object.metadata.name)
+      .filter(({ path }) => !mounts.some((one) => one.path === path))
+      .map(({ path, claim }) => {
+        const isKept = mounts.some((one) => path.startsWith(`${one.path}/`));
+        const effect = isKept ? "finds no data there" : "each new copy loses what it writes there";
+        return `Warning: ${title} no longer has a volume at ${path}, and ${effect}. The data so far stays in the volume ${claim}.`;
+      });
+  });
+}
+
 /** The repositories that are folders of the nodes. */
 export function repositoryFolders(objects: readonly KubeObject[]): readonly string[] {
   const addresses = repositoriesOf(objects).map(({ address }) => address);
