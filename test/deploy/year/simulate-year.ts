@@ -31,13 +31,16 @@ export async function shrinkYear(
   failed: YearResult,
 ): Promise<YearResult> {
   let smallest = failed;
-  const isKept = async (steps: readonly (Step | undefined)[]): Promise<boolean> => {
-    const result = await simulate(steps.filter((step) => step !== undefined));
+  const isKept = async (steps: readonly Step[]): Promise<boolean> => {
+    const result = await simulate(steps);
     if (result.violations[0]?.guarantee !== failed.violations[0]?.guarantee) return true;
     smallest = result;
     return false;
   };
   await fc.check(fc.asyncProperty(historiesOf(length), isKept), { seed, numRuns: 1 });
+  // fast-check shrinks the fields of steps, but removes no step.
+  for (let at = smallest.steps.length - 1; at >= 0; at--)
+    await isKept(smallest.steps.toSpliced(at, 1));
   return smallest;
 }
 

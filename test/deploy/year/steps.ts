@@ -67,17 +67,11 @@ const WEIGHTED: readonly (readonly [number, fc.Arbitrary<Step>])[] = [
 
 const STEP = fc.oneof(...WEIGHTED.map(([weight, arbitrary]) => ({ weight, arbitrary })));
 
-/** A history has exactly `length` steps. Shrinking replaces steps by undefined. */
-export function historiesOf(length: number): fc.Arbitrary<readonly (Step | undefined)[]> {
-  const step = fc.oneof(
-    { withCrossShrink: true },
-    { weight: 0, arbitrary: fc.constant(undefined) },
-    { weight: 1, arbitrary: STEP },
-  );
-  return fc.noBias(fc.tuple(...Array.from({ length }, () => step)));
+/** A history has exactly `length` steps. */
+export function historiesOf(length: number): fc.Arbitrary<readonly Step[]> {
+  return fc.noBias(fc.tuple(...Array.from({ length }, () => fc.oneof(STEP))));
 }
 
 export function drawHistory(seed: number, length: number): readonly Step[] {
-  const [steps = []] = fc.sample(historiesOf(length), { seed, numRuns: 1 });
-  return steps.filter((step) => step !== undefined);
+  return fc.sample(historiesOf(length), { seed, numRuns: 1 }).flat();
 }
