@@ -8,8 +8,9 @@ import {
   ROOT_CA_NAME,
   SECRETS,
   SERVICE_ACCOUNTS,
+  SERVICES,
 } from "@sagong/api";
-import type { ConfigMap } from "@sagong/api/gen/core-v1";
+import type { ConfigMap, Service } from "@sagong/api/gen/core-v1";
 import { quoteIfNeeded } from "@sagong/base";
 import type { ObjectReference } from "../references/object-reference.js";
 import { type Answer, problemAnswer } from "./answer.js";
@@ -17,6 +18,7 @@ import type { Facts } from "./facts.js";
 import type { PastChange } from "./questions.js";
 import { agoText } from "./moment-text.js";
 import { nameHints } from "./name-hints.js";
+import { lostServiceHelp } from "./services/lost-service-help.js";
 
 export interface Referrer {
   readonly about: string;
@@ -101,9 +103,14 @@ export function findDeletion(
   if (end?.what !== "deleted") return undefined;
   const { author, ms } = findDeletionRequest(facts, resource, key) ?? end;
   const target = `${resource.kind.toLowerCase()}/${quoteIfNeeded(key.name)}`;
+  const text = `${author} deleted ${agoText(facts.nowMs - ms)}`;
+  const undo = `sagong undo ${target}${key.namespace ? ` -n ${key.namespace}` : ""}`;
+  const service = resource === SERVICES ? (end.before as Service | undefined) : undefined; // The history is that of a service.
+  const help = service && lostServiceHelp(facts, service, undo);
+  if (help) return { text, help };
   return {
-    text: `${author} deleted ${agoText(facts.nowMs - ms)}`,
-    help: [`sagong undo ${target}${key.namespace ? ` -n ${key.namespace}` : ""}`],
+    text,
+    help: [undo],
     change: { type: qualifiedResource(resource), ...key, revision: end.revision, atMs: end.ms },
   };
 }

@@ -1,5 +1,6 @@
 /** Faults that no status shows, and that only a change, a log or a timeout points to. */
-import { DEPLOYMENTS, EVENTS, PODS, type Stored } from "@sagong/api";
+import { DEPLOYMENTS, EVENTS, type KubeObject, PODS, type Stored } from "@sagong/api";
+import { LINKS, NAMES, RELEASED_BY } from "@sagong/api/extensions";
 import { changedFields } from "@sagong/api/patch";
 import { describe, expect, it } from "vitest";
 import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
@@ -88,6 +89,63 @@ it.each([
   const { answer, text } = ask({ objects: [...APP, service("stock", 8080)], log });
   expect(answer.isWell).toBe(true);
   expect(text.includes(`service/${name} selects`)).toBe(isNamed);
+});
+
+describe("a Compose service that names db", () => {
+  const annotated = (annotations: Record<string, string>) => (one: KubeObject) => ({
+    ...one,
+    metadata: { ...one.metadata, annotations },
+  });
+  const env = [{ name: "DB_HOST", value: "db" }];
+  const client = workload("app", { containers: [{ name: "main", env }] })
+    .map((one) => (one.kind === "Pod" ? { ...one, status: RUNNING } : one))
+    .map(annotated({ [NAMES]: "default=app" }));
+  const store = [...workload("store", {}), service("store", 5432)];
+  const without = ["Service/db", "Deployment/db", "ReplicaSet/db-1", "Pod/db-1-x"];
+  const deletion = (labels = {}) => {
+    const db = service("db", 5432);
+    const before = { ...db, metadata: { ...db.metadata, labels } };
+    return { db: [pastChange({ what: "deleted", before })] };
+  };
+  const renamed = { objects: [...client, ...store], without };
+  const released = deletion({ [RELEASED_BY]: "default" });
+
+  it("is a problem after a release has renamed db, and gets no advice to undo that", () => {
+    const cluster = shop({ ...renamed, changes: released });
+    const answers = judgeCluster(cluster, (facts) => explainAll(facts, "default"));
+    expect(answers.find(({ about }) => about === "deployment/app")?.isWell).toBe(false);
+    const { answer, text } = ask({ ...renamed, changes: released });
+    expect(text).toContain("connects to db (DB_HOST)");
+    expect(text).toMatch(/service\/store[^]*sagong deploy/);
+    expect(JSON.stringify(answer)).not.toMatch(/sagong undo|"change":/);
+  });
+
+  it("gets the advice to restore a deleted workload with its service", () => {
+    const before = workload("db", {})[0] as Stored; // Tests give the fields that matter.
+    const edits = [{ ...pastChange({}), before, after: undefined }];
+    expect(ask({ ...renamed, changes: deletion(), edits }).text).toContain(
+      "sagong undo deployment/db -n default && sagong undo service/db -n default",
+    );
+  });
+
+  it.each([
+    [[], true],
+    [[at(8, "wget: bad address 'db:5432'"), at(9, "wget: bad address 'db:5432'")], false],
+  ])("needs proof if db has never existed: with the log %j, it is well: %s", (log, isWell) => {
+    const similar = [...workload("db2", {}), service("db2", 5432)];
+    const { answer, text } = ask({ objects: [...client, ...similar], without, log });
+    expect(answer.isWell).toBe(isWell);
+    expect(text).toContain("connects to db (DB_HOST)");
+    expect(text).not.toContain("create service");
+  });
+
+  it.each([
+    ["an alias", [...client, ...store.map(annotated({ [NAMES]: "default=store,db" }))]],
+    ["a link", [...client.map(annotated({ [LINKS]: "db=store" })), ...store]],
+  ])("has no fault if db is now %s", (_, objects) => {
+    const { answer } = ask({ objects, without, changes: released });
+    expect([answer.isWell, findDoubts([answer])]).toEqual([true, []]);
+  });
 });
 
 describe("a crash", () => {

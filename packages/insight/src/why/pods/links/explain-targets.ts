@@ -212,7 +212,12 @@ function explainUnknownName(
     const { text, ...undo } = deletion;
     return targetProblem(pod, target, `that is service/${name}, which ${text}`, undo);
   }
-  const hints = serviceNameHints(facts, { namespace, name });
+  // Compose files often name optional services, and other projects have the same names.
+  const isCompose = isFromCompose(pod) && !target.isQualified;
+  const hints = isCompose ? [] : serviceNameHints(facts, { namespace, name });
+  const create = isCompose
+    ? `add ${name} to the Compose file`
+    : `create service/${name} in ${namespace}`;
   // A single word without a port may be something other than a host.
   const isAddress = target.port !== undefined || target.host.includes(".") || hints.length > 0;
   const answer = targetProblem(pod, target, `service/${name} does not exist in ${namespace}`, {
@@ -220,10 +225,7 @@ function explainUnknownName(
     help:
       hints.length > 0
         ? hints
-        : [
-            ...nameHints(facts, SERVICES, target),
-            `correct the address, or create service/${name} in ${namespace}`,
-          ],
+        : [...nameHints(facts, SERVICES, target), `correct the address, or ${create}`],
     causeKey: `${namespace} service/${name}`,
   });
   // The machine's DNS may know a short name, and a missing namespace may be an optional product's.

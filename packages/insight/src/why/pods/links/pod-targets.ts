@@ -14,6 +14,7 @@ import { decodeUtf8 } from "@sagong/base";
 import { type ServiceAddress, serviceAddressesOf } from "../../../references/service-addresses.js";
 import type { Facts } from "../../facts.js";
 import { isComposeService } from "../pod-template.js";
+import { mayBeComposeName } from "./compose-names.js";
 
 export interface PodTarget extends ServiceAddress {
   readonly namespace: string;
@@ -64,8 +65,8 @@ function findTargets(facts: Facts, pod: Pod, readsSecrets: boolean): readonly Po
     if (isAmbiguous && namespace !== metadata.namespace && !hasNamespace(facts, namespace))
       return [];
     const found = facts.find(SERVICES, { namespace, name });
-    if (found === undefined || (found === "absent" && !isQualified && hasOtherNames(pod)))
-      return [];
+    if (found === undefined) return [];
+    if (found === "absent" && !isQualified && mayResolveOtherwise(facts, pod, host)) return [];
     const service = found === "absent" ? undefined : found;
     return [{ ...address, field: sourceField(pod, address.field), namespace, service }];
   });
@@ -86,10 +87,12 @@ export function isFromCompose(pod: Pod): boolean {
   return isComposeService(pod) || NAMES in annotations || LINKS in annotations;
 }
 
-/** Whether the pod can resolve short names that are not services of its namespace. */
-function hasOtherNames(pod: Pod): boolean {
+/** Whether the pod may resolve a short name that is no service of its namespace. */
+function mayResolveOtherwise(facts: Facts, pod: Pod, host: string): boolean {
   const { dnsPolicy, dnsConfig } = pod.spec ?? {};
-  return isFromCompose(pod) || dnsPolicy === "None" || (dnsConfig?.searches ?? []).length > 0;
+  if (dnsPolicy === "None" || (dnsConfig?.searches ?? []).length > 0) return true;
+  // A prediction has no log that could confirm the fault.
+  return isFromCompose(pod) && (facts.isPrediction || mayBeComposeName(facts, pod, host));
 }
 
 /** The container's variables with their values. Those of `envFrom` come last. */
