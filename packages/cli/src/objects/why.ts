@@ -40,6 +40,7 @@ import {
   withOwnNamespace,
 } from "@sagong/insight/text";
 import { gapsText, healthySummary } from "./why/summary-text.js";
+import { type Mask, maskEvidence } from "./why/mask-evidence.js";
 import { readOverview } from "./why/overview.js";
 import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.js";
 import { resolveWorkloadName } from "./why/workload-words.js";
@@ -48,6 +49,8 @@ interface WhyFlags extends SelectionFlags, SchedulerFlags {
   readonly nodes: boolean;
   readonly exitCode: boolean;
   readonly output?: string;
+  /** Set by `sagong deploy why`. */
+  readonly mask?: Mask | undefined;
 }
 
 export const WHY: ObjectCommand<WhyFlags> = {
@@ -131,7 +134,9 @@ async function explainEverything(
   flags: WhyFlags & Pick<ConnectionFlags, "namespace">,
   view: ExplanationView | undefined,
 ): Promise<Findings> {
-  const { answers, unchecked } = await readOverview(withSchedulerSettings(session, flags), flags);
+  const overview = await readOverview(withSchedulerSettings(session, flags), flags);
+  const { unchecked } = overview;
+  const answers = overview.answers.map((one) => maskEvidence(one, flags.mask));
   if (view) {
     const blocks = [
       ...groupIncidents(answers).map((incident) => incidentText(incident, view)),
@@ -157,14 +162,14 @@ async function explainNamed(
   view: ExplanationView | undefined,
 ): Promise<Findings> {
   const [word = ""] = words;
-  if (words.some(hasScheme)) return explainUrl(session, words, view);
+  if (words.some(hasScheme)) return explainUrl(session, words, view, flags.mask);
   const chosen = await namedObjects(session, words, flags).catch((error: unknown) => {
     const groups = session.resources.listableResources().map(({ group }) => group);
     if (error instanceof UnknownTypeError && words.length === 1 && looksLikeHost(word, groups))
       return undefined;
     throw error;
   });
-  if (!chosen) return explainUrl(session, words, view);
+  if (!chosen) return explainUrl(session, words, view, flags.mask);
   const inquiry = new Inquiry(withSchedulerSettings(session, flags), {
     searchesLogs: chosen.length === 1,
     samplesNodes: chosen.length === 1 && view?.nodes === false,
@@ -180,7 +185,7 @@ async function explainNamed(
         throw await withNotFoundHint(error, object, session);
       });
       for (const one of found.unseen) unseen.add(one);
-      answers.push(found.answer);
+      answers.push(maskEvidence(found.answer, flags.mask));
       // The answer about one of several healthy objects is not printed.
       if (chosen.length > 1 && found.answer.isWell)
         for (const one of found.answer.unchecked ?? []) gaps.add(one);
@@ -204,9 +209,11 @@ async function explainUrl(
   session: Session,
   [word = "", ...others]: readonly string[],
   view: ExplanationView | undefined,
+  mask: Mask | undefined,
 ): Promise<Findings> {
   if (others.length > 0) throw new CommandError("a URL cannot be combined with other arguments");
-  const answer = await new Inquiry(session).whyUrl(parseUrlArgument(word, session.namespace));
+  const found = await new Inquiry(session).whyUrl(parseUrlArgument(word, session.namespace));
+  const answer = maskEvidence(found, mask);
   if (view) session.io.out(explanationText(answer, view));
   return { answers: [answer], gaps: [], notes: [] };
 }
