@@ -32,6 +32,7 @@ export { pemBlock } from "./certificates/certificate-signing-request-rules.js";
 export { NAME } from "./columns.js";
 export { LEASE } from "./coordination/lease.js";
 export { CONFIG_MAP } from "./core/config-map.js";
+export { withoutMatchedLabels } from "./core/match-label-keys.js";
 export { NAMESPACE } from "./core/namespace.js";
 export { NODE } from "./core/node.js";
 export { PERSISTENT_VOLUME_CLAIM } from "./core/persistent-volume-claim.js";

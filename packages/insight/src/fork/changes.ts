@@ -15,9 +15,11 @@ import {
 } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Node, Service } from "@sagong/api/gen/core-v1";
+import { withoutMatchedLabels } from "@sagong/api/kinds";
 import { restoreJob } from "@sagong/client/objects";
 import { type Answer, problemAnswer } from "../why/answer.js";
 import type { ClusterFork } from "./cluster-fork.js";
+import { isSameResource } from "./copy-cluster.js";
 import { toForkVersion } from "./copy-resources.js";
 import type { Change, ChangeTarget } from "./predict-change.js";
 import { settle } from "./virtual-time.js";
@@ -129,9 +131,10 @@ async function write(
 /**
  * Removes values that the fork must generate itself. A job's selector and labels contain the other
  * server's uid, but the fork assigns a new one. A service's address is removed too, because the
- * fork may not know its range.
+ * fork may not know its range. A pod's selectors get its label keys again.
  */
 async function withoutGeneratedValues(resource: Resource, object: KubeObject): Promise<KubeObject> {
+  if (isSameResource(resource, PODS)) return withoutMatchedLabels(object);
   const { spec } = object as Service; // Only used if the resource is Service.
   if (
     resource.group === "" &&

@@ -3,15 +3,29 @@ import {
   DEPLOYMENTS,
   type KubeObject,
   LIMIT_RANGES,
+  PODS,
+  RESOURCE_QUOTAS,
   SERVICE_ACCOUNTS,
 } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import { VALIDATING_WEBHOOK_CONFIGURATION as WEBHOOKS } from "@sagong/api/kinds";
-import { beforeAll, describe, expect, it, vi } from "vitest";
-import { put, remove } from "./changes.js";
+import type { Pod, PodAffinityTerm } from "@sagong/api/gen/core-v1";
+import {
+  MUTATING_WEBHOOK_CONFIGURATION,
+  VALIDATING_WEBHOOK_CONFIGURATION as WEBHOOKS,
+} from "@sagong/api/kinds";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { put, remove, scale } from "./changes.js";
+import { ClusterFork } from "./cluster-fork.js";
 import type { ClusterCopy } from "./copy-cluster.js";
 import { isComplete } from "./predict-change.js";
-import { clusterWith, deployment, objectOf, outcomeOf } from "./testing/small-cluster.js";
+import {
+  clusterWith,
+  CONTAINERS,
+  deployment,
+  objectOf,
+  outcomeOf,
+  place,
+} from "./testing/small-cluster.js";
+import { advanceUntilSettled } from "./virtual-time.js";
 
 const webhookFor = (app: string) => ({
   name: `${app}.example.com`,
@@ -73,5 +87,71 @@ describe("predictChange() with the server's dry run", () => {
   it("rejects if the connection fails", async () => {
     const dryRun = vi.fn<typeof pin>(pin).mockRejectedValue(new Error("reset"));
     await expect(outcomeOf({ ...cluster, dryRun }, web)).rejects.toThrow("reset");
+  });
+});
+
+const OWN = { key: "app", operator: "Exists" };
+const KEYED = {
+  topologyKey: "kubernetes.io/hostname",
+  labelSelector: { matchExpressions: [{ key: "tier", operator: "DoesNotExist" }] },
+  matchLabelKeys: ["app", "absent"],
+};
+const MISMATCHED = {
+  ...KEYED,
+  labelSelector: { matchExpressions: [OWN] },
+  matchLabelKeys: [],
+  mismatchLabelKeys: ["app"],
+};
+const preferring = (...terms: readonly PodAffinityTerm[]) => ({
+  preferredDuringSchedulingIgnoredDuringExecution: terms.map((podAffinityTerm) => ({
+    weight: 1,
+    podAffinityTerm,
+  })),
+});
+
+describe.each([
+  [
+    "topology spread",
+    { topologySpreadConstraints: [{ ...KEYED, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }] },
+  ],
+  ["affinity", { affinity: { podAffinity: preferring(KEYED, MISMATCHED) } }],
+  [
+    "anti-affinity",
+    {
+      affinity: {
+        podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [KEYED, MISMATCHED] },
+      },
+    },
+  ],
+])("predictChange() with label keys in %s, which the server's dry run merges", (_title, spec) => {
+  let server: ClusterFork;
+  let cluster: ClusterCopy;
+  const dryRun = (pod: Pod): Promise<Pod> =>
+    advanceUntilSettled(server.clock, server.client.create(PODS, pod, { dryRun: true }));
+  beforeAll(async () => {
+    server = await ClusterFork.open({ ...(await clusterWith()), canStart: async () => true });
+    const objects = await clusterWith(
+      [MUTATING_WEBHOOK_CONFIGURATION, GUARD],
+      [DEPLOYMENTS, deployment(1, { spec })],
+    );
+    cluster = { ...objects, dryRun };
+  });
+  afterAll(() => server.close());
+
+  it("scales a deployment", async () => {
+    expect(isComplete(await outcomeOf(cluster, scale(DEPLOYMENTS, place, 2)))).toBe(true);
+  });
+
+  it("tries the next pod against a new quota", async () => {
+    const quota = put(RESOURCE_QUOTAS, objectOf("most", { spec: { hard: { "limits.cpu": "1" } } }));
+    const { breaks } = await outcomeOf(cluster, quota);
+    expect(breaks).toMatchObject([{ text: expect.stringContaining("must specify limits.cpu") }]);
+  });
+
+  it("creates the pod of a manifest with the server's selectors", async () => {
+    const metadata = { ...place, labels: { app: "alone" } };
+    const pod = await dryRun({ metadata, spec: { containers: CONTAINERS, ...spec } });
+    expect(await advanceUntilSettled(server.clock, put(PODS, pod)(server))).toEqual([]);
+    expect((await server.client.get(PODS, place)).spec?.affinity).toEqual(pod.spec?.affinity);
   });
 });

@@ -17,6 +17,7 @@ import {
 import { writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
+import { withoutMatchedLabels } from "@sagong/api/kinds";
 import { matchesLabels } from "@sagong/api/selectors";
 import { AdmissionChain, type AdmissionReader, type AdmissionRequest } from "@sagong/apiserver";
 import { toStored } from "@sagong/apiserver/storage";
@@ -62,7 +63,7 @@ export class ServerAdmission extends AdmissionChain {
   async answer(): Promise<boolean> {
     const [[pod, resolve] = []] = this.#waiting;
     if (!pod || !resolve) return false;
-    resolve(await this.#copy.dryRun?.(pod));
+    resolve(await this.#askServer(pod));
     return this.#waiting.delete(pod);
   }
 
@@ -80,7 +81,7 @@ export class ServerAdmission extends AdmissionChain {
   async tryPod(pod: Pod, create: (pod: Pod) => Promise<unknown>): Promise<void> {
     const key = writeJson(pod);
     if (!this.#trials.has(key) && this.#trials.size < MAX_DRY_RUNS && this.#mayMutate())
-      this.#trials.set(key, await this.#copy.dryRun?.(pod));
+      this.#trials.set(key, await this.#askServer(pod));
     const result = this.#trials.get(key);
     const isStale = this.#changedKindsFor(pod).some((one) => MUTATING.test(one));
     const { metadata, spec } = !result || isApiError(result) || isStale ? pod : result;
@@ -130,6 +131,12 @@ export class ServerAdmission extends AdmissionChain {
     for (const name of this.#copy.omitted ?? []) this.unknown.add(name);
     if (this.#hasUnseenChecks()) this.unknown.add("the server's admission");
     return own;
+  }
+
+  /** The pod as the server's admission leaves it. The fork merges the label keys itself. */
+  async #askServer(pod: Pod): Promise<DryRun> {
+    const result = await this.#copy.dryRun?.(pod);
+    return !result || isApiError(result) ? result : withoutMatchedLabels(result);
   }
 
   #findWritten({ metadata: { namespace, name } }: Pod): KubeObject | undefined {

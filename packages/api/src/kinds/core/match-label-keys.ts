@@ -3,15 +3,32 @@
  * using the pod's current label values (KEP-3633, KEP-3243). The scheduler therefore needs no
  * support for these fields, and later label changes have no effect. Pure.
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Pod, PodAffinityTerm } from "../../gen/core-v1.js";
+import type { LabelSelectorRequirement } from "../../gen/meta-v1.js";
 import type { WithLabelKeys } from "../../types/label-keys.js";
 
+type Expressions = readonly LabelSelectorRequirement[];
+/** Returns the expressions of a selector, given its present ones and those of its label keys. */
+type Merge = (present: Expressions, ofKeys: Expressions) => Expressions;
+
 export function withMatchedLabels(pod: Pod): Pod {
+  return mergeLabelKeys(pod, (present, ofKeys) => [...present, ...ofKeys]);
+}
+
+/** Takes the merge back, so that a pod from a server can be created again. A second merge is invalid. */
+export function withoutMatchedLabels(pod: Pod): Pod {
+  return mergeLabelKeys(pod, (present, ofKeys) =>
+    equalTrees(present.slice(-ofKeys.length), ofKeys) ? present.slice(0, -ofKeys.length) : present,
+  );
+}
+
+function mergeLabelKeys(pod: Pod, merge: Merge): Pod {
   const { spec, metadata } = pod;
   if (!spec?.affinity && !spec?.topologySpreadConstraints) return pod;
   const { affinity, topologySpreadConstraints } = spec;
   const matched = <T extends WithLabelKeys>(one: T): T =>
-    addLabelKeysToSelector(one, metadata.labels ?? {});
+    mergeIntoSelector(one, metadata.labels ?? {}, merge);
   const { podAffinity, podAntiAffinity } = affinity ?? {};
   return {
     ...pod,
@@ -50,10 +67,11 @@ function mapAffinityTerms(terms: Terms, change: (term: PodAffinityTerm) => PodAf
   };
 }
 
-/** Adds the keys to the selector. A missing selector selects nothing and stays as it is. */
-function addLabelKeysToSelector<T extends WithLabelKeys>(
+/** A missing selector selects nothing and stays as it is. */
+function mergeIntoSelector<T extends WithLabelKeys>(
   keyed: T,
   labels: Readonly<Record<string, string>>,
+  merge: Merge,
 ): T {
   const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = keyed;
   const expressions = (keys: readonly string[], operator: string) =>
@@ -63,6 +81,6 @@ function addLabelKeysToSelector<T extends WithLabelKeys>(
     });
   const added = [...expressions(matchLabelKeys, "In"), ...expressions(mismatchLabelKeys, "NotIn")];
   if (!labelSelector || added.length === 0) return keyed;
-  const matchExpressions = [...(labelSelector.matchExpressions ?? []), ...added];
+  const matchExpressions = merge(labelSelector.matchExpressions ?? [], added);
   return { ...keyed, labelSelector: { ...labelSelector, matchExpressions } };
 }

@@ -154,3 +154,19 @@ it("restoreObject() removes a job's generated selector and labels", async () => 
     spec: { template: { metadata: { labels: { app: "a" } } } },
   });
 });
+
+it("restoreObject() removes what the server has added to a pod's selectors", async () => {
+  const own = { key: "tier", operator: "Exists" };
+  const matchExpressions = [own, { key: "app", operator: "In", values: ["a"] }];
+  const topologySpreadConstraints = [
+    { matchLabelKeys: ["app"], labelSelector: { matchExpressions } },
+  ];
+  const then = {
+    metadata: { ...place, name: "a", labels: { app: "a" } },
+    spec: { topologySpreadConstraints },
+  };
+  const { object } = await runRestore(PODS, then);
+  expect(object).toHaveProperty("spec.topologySpreadConstraints.0.labelSelector.matchExpressions", [
+    own,
+  ]);
+});

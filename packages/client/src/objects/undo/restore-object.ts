@@ -12,6 +12,7 @@ import {
 } from "@sagong/api";
 import type { Pod, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
+import { withoutMatchedLabels } from "@sagong/api/kinds";
 import { isRecord } from "@sagong/base";
 import { ACCOUNT_NAME, ACCOUNT_UID, TOKEN_SECRET_TYPE } from "../../pki/secret-token.js";
 import type { CurrentObjects } from "./current-objects.js";
@@ -105,7 +106,7 @@ async function restorePod(then: Pod, present: CurrentObjects): Promise<RestoredO
       : []),
     ...(ephemeralContainers?.length ? ["its ephemeral containers are not created again"] : []),
   ];
-  return { object: { ...then, metadata, spec }, notes };
+  return { object: withoutMatchedLabels({ ...then, metadata, spec }), notes };
 }
 
 /**
