@@ -46,6 +46,10 @@ function flattenLists(value: unknown, place: DocumentLocation): readonly ParsedM
   ];
   if (!isRecord(value)) return fault("expected an object with apiVersion and kind");
   const { apiVersion, kind, items, metadata = {} } = value;
+  if (!apiVersion && !kind && (isRecord(value["services"]) || Array.isArray(value["include"])))
+    return fault(
+      "apiVersion not set. This looks like a Compose file: sagong deploy -f FILE shows its changes and asks before it makes them",
+    );
   for (const [field, found] of Object.entries({ apiVersion, kind })) {
     if (found === undefined || found === null || found === "") return fault(`${field} not set`);
     if (typeof found !== "string") {
