@@ -1,4 +1,6 @@
+import { gzipSync } from "node:zlib";
 import { ApiError } from "@sagong/api";
+import { RELEASE } from "@sagong/api/extensions";
 import type { ApiCalls } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { AnswerMask } from "./answer-mask.js";
@@ -51,3 +53,64 @@ it.each([
   expect(warnings).toEqual([expect.stringContaining(warning)]);
   expect(show(mask, { a: "canary-12345" })).toBe(`{"a":"${shown}"}`);
 });
+
+const TIME = "2026-01-04T02:49:47Z";
+const COMMIT = "0123456789ab";
+const record = (content: Buffer) => {
+  const summary = {
+    number: 1,
+    project: "a",
+    state: "failed",
+    author: "ann",
+    commit: COMMIT,
+    startedAt: TIME,
+  };
+  const data = { summary: btoa(JSON.stringify(summary)), content: content.toString("base64") };
+  return { kind: "Secret", metadata: { name: "sagong.release.1" }, type: RELEASE, data };
+};
+
+async function maskOfCluster(...items: readonly object[]): Promise<AnswerMask> {
+  const mask = new AnswerMask();
+  await mask.readSecrets({ list: async () => ({ items }) } as unknown as ApiCalls, "a");
+  return mask;
+}
+
+it("AnswerMask masks only the Secrets in the record of a release", async () => {
+  const objects = [
+    secret({ a: "canary-12345" }),
+    { kind: "Service", metadata: { name: "web-12345678" } },
+  ];
+  const mask = await maskOfCluster(record(gzipSync(JSON.stringify({ objects }))));
+  const shown = [TIME, COMMIT, "web-12345678"];
+  expect(show(mask, [...shown, "canary-12345"])).toBe(JSON.stringify([...shown, "***"]));
+});
+
+it("AnswerMask treats a damaged record as an ordinary Secret", async () => {
+  const mask = await maskOfCluster(record(Buffer.from("canary-12345")));
+  expect(show(mask, [TIME, "canary-12345"])).toBe(JSON.stringify([TIME, "***"]));
+});
+
+it("AnswerMask keeps a time that shares its hour with a time in a Secret", async () => {
+  const mask = await maskOfCluster(
+    secret({ a: '{"until":"2026-01-04T02:00:00Z","a":"canary-12345"}' }),
+  );
+  expect(show(mask, [TIME, "canary-12345"])).toBe(JSON.stringify([TIME, "***"]));
+});
+
+it.each([
+  ['echo "connecting as notes/$$DB_PASSWORD"; run canary-12345', "connecting"],
+  ['echo "connecting with ${TOKEN}" canary-12345', "connecting"],
+  ["run $DB_PASSWORD --password connecting canary-12345", "***"],
+  ['test "$DB_PASSWORD" = connecting canary-12345', "***"],
+  ['echo connecting canary-12345 > "$PASSWORD_FILE"', "***"],
+])(
+  "AnswerMask masks a plain word of the script %s only if it may be a password",
+  (script, word) => {
+    const mask = new AnswerMask();
+    const pod = { metadata: {}, spec: { containers: [{ args: ["sh", "-c", script] }] } };
+    mask.add(pod);
+    expect(show(mask, { untrustedLogLines: ["connecting", "canary-12345"] })).toBe(
+      `{"untrustedLogLines":["${word}","***"]}`,
+    );
+  },
+);

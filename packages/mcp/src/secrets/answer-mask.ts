@@ -11,7 +11,8 @@ import type { ApiCalls } from "@sagong/client/objects";
 import { referencesOf } from "@sagong/insight/references";
 import { createSecretMask } from "@sagong/insight/text";
 import { CredentialFilter, outsidePlaceholders } from "./credential-filter.js";
-import { entriesOfSecret, SecretValues } from "./secret-values.js";
+import { releasedSecretsOf } from "./released-secrets.js";
+import { entriesOfSecret, SecretValues, withoutScriptWords } from "./secret-values.js";
 
 const QUOTING_FIELDS = new Set([
   "error",
@@ -43,7 +44,8 @@ export class AnswerMask {
           namespace: scope,
           fieldSelector: WITHOUT_HELM,
         });
-        for (const item of items) this.#secrets.add(item);
+        for (const item of items.flatMap((one) => releasedSecretsOf(one) ?? [one]))
+          this.#secrets.add(item);
         break;
       } catch (error) {
         if (!isApiError(error, "Forbidden")) throw error;
@@ -60,7 +62,7 @@ export class AnswerMask {
       const filter = new CredentialFilter();
       filter.hideInAnswer({ object });
       for (const value of filter.values)
-        this.#printable.add(value.replaceAll(/^["']|["',;]+$/g, ""));
+        this.#printable.add(withoutScriptWords(value).replaceAll(/^["']|["',;]+$/g, ""));
       for (const [, value] of entriesOfSecret(object))
         this.#printable.add(value).add(Buffer.from(value).toString("base64"));
     }

@@ -13,10 +13,15 @@ const SWITCH = /^(?:true|false|none|null)$/i;
 /** Parts of a longer value that may be copied alone: a URL's password, and a long word with a digit. */
 const URL_PASSWORD = /(?<=:\/\/[^\s/:@]{0,99}:)[^\s/@]+(?=@)/g;
 const LONG_WORD = /[\w+-]{12,}/g;
+/** The start of a timestamp is a long word, too. */
+const DATE_AND_HOUR = /^\d{4}-\d\d-\d\dT\d\d$/;
 const SETTING = /^[\s"-]*([\w.-]+)"?\s*[=:]\s*["']?(.*?)["',;]*$/;
 /** Reports shorten a text with `…`, maybe in the middle of a value. */
 const CUT_WORD = /(?<=…)[^\s"…]{6,}|(?<![^\s"…])[^\s"…]{6,}(?=…)/g;
 const CUT_LENGTH = 6;
+/** A script reads a variable. It neither compares the variable with a value nor writes to its file. */
+const READ_VARIABLE = /(?<![=>$]\s"?|[>$]"?)\$+(?:\w+\b|\{\w+\}|\(\w+\))(?!"?\s*[=!])/g;
+const PLAIN_WORD = /(?<=^|[\s"'/;])[A-Z]?[a-z]{1,12}(?=$|[\s"'/;,:])/g;
 
 export class SecretValues {
   /** By their first characters. */
@@ -30,7 +35,7 @@ export class SecretValues {
       this.#addValue(key, encodeURIComponent(value.trim().replaceAll(/\p{Surrogate}/gu, "")));
       for (const part of value.match(URL_PASSWORD) ?? []) this.#addValue("password", part);
       for (const part of value.match(LONG_WORD) ?? [])
-        if (/\d/.test(part)) this.#addValue("", part);
+        if (/\d/.test(part) && !DATE_AND_HOUR.test(part)) this.#addValue("", part);
       for (const line of value.split(/[\r\n]+/).map((one) => one.trim())) {
         const [, name, setting = ""] = SETTING.exec(line) ?? [];
         if (name === undefined) this.#addValue("", line);
@@ -80,6 +85,16 @@ export class SecretValues {
     this.#values.set(start, (this.#values.get(start) ?? new Set<string>()).add(value));
     return true;
   }
+}
+
+/**
+ * A script that only reads `$PASSWORD` is withheld, but its plain words are no credentials. Any other
+ * text stays whole.
+ */
+export function withoutScriptWords(withheld: string): string {
+  const rest = withheld.replaceAll(READ_VARIABLE, "");
+  const isScript = /\s/.test(withheld) && hasCredentialWord(withheld) && !hasCredentialWord(rest);
+  return isScript ? rest.replaceAll(PLAIN_WORD, "") : withheld;
 }
 
 /** The keys and decoded values of a Secret. Other objects have none. */
