@@ -16,6 +16,7 @@ export {
   withImpersonation,
 } from "./open-session.js";
 export { type FileFlags, readManifests, readTargets, requireFiles } from "./read-manifests.js";
+export { RELEASE_CONTENT_BYTES_MAX, unpackReleaseContent } from "./release-content.js";
 export { runForOutput } from "./run-for-output.js";
 export { withSignal } from "./with-signal.js";
 export { withTimeout } from "./with-timeout.js";

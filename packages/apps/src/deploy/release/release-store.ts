@@ -1,12 +1,16 @@
 /** Reads and writes the records of releases: one Secret each, with compressed content. */
-import { gunzipSync, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 import { ifFound, SECRETS } from "@sagong/api";
-import { readJson, writeJson } from "@sagong/api/codec";
+import { writeJson } from "@sagong/api/codec";
 import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { errorText, isRecord } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
-import { CommandError } from "@sagong/client/session";
+import {
+  CommandError,
+  RELEASE_CONTENT_BYTES_MAX,
+  unpackReleaseContent,
+} from "@sagong/client/session";
 import type { Release, ReleaseContent } from "./release.js";
 
 export interface StoredRelease extends Release {
@@ -18,7 +22,6 @@ export interface StoredRelease extends Release {
 
 /** A Secret holds 1 MiB. The summary needs the rest. */
 const COMPRESSED_BYTES_MAX = 900 * 1024;
-const CONTENT_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Sorted by number. */
 export async function listReleases({
@@ -74,10 +77,10 @@ export async function deleteRelease(
 export function compressContent(content: ReleaseContent): string {
   const bytes = Buffer.from(writeJson(content));
   const compressed = gzipSync(bytes);
-  if (compressed.length <= COMPRESSED_BYTES_MAX && bytes.length <= CONTENT_BYTES_MAX)
+  if (compressed.length <= COMPRESSED_BYTES_MAX && bytes.length <= RELEASE_CONTENT_BYTES_MAX)
     return compressed.toString("base64");
   throw new CommandError(
-    `the release has ${bytes.length} bytes, and ${compressed.length} when compressed: expected at most ${CONTENT_BYTES_MAX} and ${COMPRESSED_BYTES_MAX}. Put large files into an image`,
+    `the release has ${bytes.length} bytes, and ${compressed.length} when compressed: expected at most ${RELEASE_CONTENT_BYTES_MAX} and ${COMPRESSED_BYTES_MAX}. Put large files into an image`,
   );
 }
 
@@ -92,9 +95,7 @@ function parseRecord(secret: Secret): StoredRelease {
   const { name, namespace, resourceVersion, creationTimestamp: createdAt } = secret.metadata;
   try {
     const summary = releaseSummaryOf(secret);
-    const bytes = Buffer.from(secret.data?.["content"] ?? "", "base64");
-    const text = gunzipSync(bytes, { maxOutputLength: CONTENT_BYTES_MAX }).toString("utf8");
-    const content = readJson(text);
+    const content = unpackReleaseContent(secret);
     if (summary && isContent(content)) return { ...summary, content, resourceVersion, createdAt };
     throw new Error("a field is missing");
   } catch (error) {
