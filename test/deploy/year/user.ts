@@ -251,8 +251,10 @@ class User {
     if (!(await this.#hasBackups(lost, live))) return;
     await this.#world.destroyServer(server);
     const stored = new Set(await this.#world.listStoredRows());
+    // An unused volume gets no backups, so its newest rows go with its server.
     const unused = [...ledger.rows].filter(
-      ([volume, rows]) => !volumesOf(live).includes(volume) && !rows.some((row) => stored.has(row)),
+      ([volume, rows]) =>
+        !volumesOf(live).includes(volume) && !rows.every((row) => stored.has(row)),
     );
     for (const volume of [...lost, ...unused.map(([name]) => name)]) ledger.rows.set(volume, []);
     for (const volume of lost) {

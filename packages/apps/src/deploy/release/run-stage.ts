@@ -130,6 +130,13 @@ export async function readWorkload(
   return { object, pods: alive.filter(isNew), oldPods: alive.filter((pod) => !isNew(pod)) };
 }
 
+/** The status of a StatefulSet counts a deleted pod as ready until that pod has ended. */
+function lacksPods({ object, pods, oldPods }: WorkloadState): boolean {
+  if (groupKind(object) !== "StatefulSet.apps") return false;
+  const { spec, status } = object as StatefulSet; // The kind determines the type.
+  return pods.length + oldPods.length < Math.min(spec?.replicas ?? 1, status?.readyReplicas ?? 0);
+}
+
 /** Follows one workload during a stage. */
 class WorkloadWatch {
   readonly #planned: PlannedObject;
@@ -209,6 +216,8 @@ class WorkloadWatch {
   #verdict(isExcused: boolean): Verdict {
     if (!this.#state) return { kind: "waiting", cause: { kind: "status", why: this.#unknownText } };
     const { object, pods } = this.#state;
+    if (lacksPods(this.#state))
+      return { kind: "waiting", cause: { kind: "status", why: "a pod is being replaced" } };
     // The present run of each pod began too early as well.
     const runs = pods.map((pod) => 1 + (pod.status?.containerStatuses?.[0]?.restartCount ?? 0));
     const total = Math.max(
