@@ -21,7 +21,7 @@ it.each([
   ["test/fuzz/targets/any.ts", [...BROAD, "fuzz"]],
   ["packages/raft/src/any.ts", ALL],
   ["packages/kv/src/any.ts", ALL.filter((name) => name !== "simulate-group")],
-  ["packages/cli/src/any.ts", ALL.filter((name) => !/^simulate|mutants/.test(name))],
+  ["packages/cli/src/any.ts", ALL.filter((name) => !name.startsWith("simulate"))],
   ["scripts/build/any.mjs", ALL],
   ["package-lock.json", ALL],
   ["unknown-folder/any", ALL],

@@ -33,7 +33,8 @@ describe("isSameProcess() on a system without /proc", () => {
   beforeEach(async () => {
     vi.resetModules();
     vi.doMock("./platform.js", () => ({ IS_LINUX: false, IS_MACOS: true, IS_WINDOWS: false }));
-    macos = await import("./process-identity.js");
+    // Node loads the built module by itself, without the mock.
+    macos = await vi.importActual("./process-identity.ts");
     vi.stubEnv("TZ", "KST-9");
   });
   afterEach(() => {
