@@ -58,7 +58,7 @@ const systemSettings = {
   hookTimeout: 300_000,
 };
 
-/** These tests pack, and install from npm. Therefore they stay in the machine's network. */
+/** The tests of the package pack it, and install from npm. Therefore they stay in the machine's network. */
 const packageSettings = {
   setupFiles: [KEEP_LOGS],
   ...longSettings,

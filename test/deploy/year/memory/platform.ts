@@ -17,7 +17,7 @@ const EPOCH_MS = Date.UTC(2040, 0, 1, 12);
 /** Longer delays take at least `TICK_MS`, as on a slow machine. That saves most polls. */
 const SHORT_MS = 50;
 const TICK_MS = 1_000;
-/** These run without the thread pool, which costs more than they do. */
+/** The calls run without the thread pool, which costs more than they do. */
 const FILE_CALLS = "link lstat mkdir mkdtemp readdir readFile rename rm stat utimes writeFile";
 /** A history that needs more virtual time hangs. */
 const HISTORY_MS_MAX = 3 * 3_600_000;
