@@ -1,6 +1,6 @@
 /**
  * The shell scripts that copy a volume's folder to another server, and that retire a server. Pure.
- * None of them deletes a volume: a copy waits in a folder of its own until it is checked.
+ * No script deletes a volume: a copy waits in a folder of its own until it is checked.
  */
 import { shellQuoted } from "@sagong/base";
 import { SERVICE } from "@sagong/orchestrator/service";

@@ -145,7 +145,7 @@ export class IngressServer {
     return this.#openPorts;
   }
 
-  /** Which of the ports 80 and 443 are open. */
+  /** The open ports among 80 and 443. */
   get publicPorts(): readonly number[] {
     const open = [...this.#openPorts].map(({ server }) => portOf(server));
     return Object.values(PUBLIC_PORTS).filter((port) => open.includes(port));
