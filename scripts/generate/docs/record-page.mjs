@@ -9,22 +9,16 @@ import { GENERATED_NOTE, table } from "./markdown.mjs";
 
 /** @param {ReleaseRecord | undefined} record */
 export function recordPage(record) {
-  const commands = STEPS.map(
-    (step) => `- **${step.name}:** \`${(findAttempt(record, step.name) ?? step).command}\``,
-  );
   return [
     "# Release record",
     GENERATED_NOTE,
     "[`npm run verify -- release`](../contribute/verification.md#a-release) runs these steps. Each result is that of the commit in its row.\n" +
-      "To see which results are stale in your clone, run `npm run verify -- release --list`.",
+      "`npm run verify -- release --list` shows their commands, and which results are stale in your clone.",
     record ? describeRun(record) : "**No run is recorded yet.**",
     table(
       ["step", "status", "commit", "Node", "checks", "minutes:", "result"],
       STEPS.map((step) => rowOf(record, step)),
     ),
-    "## Commands",
-    "Each command runs with `CI=true`. `$JSON` is the file for its figures, and `$LOGS` is a folder. Flags set the other variables.",
-    commands.join("\n"),
   ].join("\n\n");
 }
 
@@ -33,12 +27,12 @@ function describeRun(record) {
   const { attempts } = record;
   const passed = STEPS.filter(({ name }) => findAttempt(record, name)?.status === "passed");
   const programs = attempts.flatMap((one) => Object.entries(one.programs ?? {}));
-  const list = (/** @type {string[]} */ texts) => [...new Set(texts)].join("; ") || "none";
+  const list = (/** @type {string[]} */ texts) => [...new Set(texts)].join(", ") || "none";
   return [
-    `- **Result:** ${passed.length} of ${STEPS.length} steps passed. \`${RECORD_PATH}\` has all figures, and the last output of each failure.`,
-    `- **Dates:** ${list(attempts.map(({ startedAt }) => startedAt.slice(0, 10)))}.`,
-    `- **Machine:** ${list(attempts.map(({ machine }) => machine.replace(/, Node .*/, "")))}.`,
-    `- **Other programs:** ${list(programs.map((entry) => entry.join(" ")))}.`,
+    `${passed.length} of ${STEPS.length} steps passed, on ${list(attempts.map(({ startedAt }) => startedAt.slice(0, 10)))}.`,
+    `The machine had ${list(attempts.map(({ machine }) => machine.replace(/, Node .*/, "")))}.`,
+    `The other programs were ${list(programs.map((entry) => entry.join(" ")))}.`,
+    `\`${RECORD_PATH}\` has each step's exact command and figures.`,
   ].join("\n");
 }
 

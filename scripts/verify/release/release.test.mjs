@@ -28,6 +28,7 @@ it("the record keeps a failure after the step has passed, without the machine's 
   const page = recordPage(readRecord(root));
   expect(page).toMatch(/`ci` \| passed, failed 1 × before.*1,200 passed, 2 skipped/);
   expect(page).not.toContain("cannot start");
+  expect(page).not.toMatch(/^(?:##|- )/m);
   expect(readRecord(root)?.attempts[0]).toMatchObject({
     reason: "ended with 3",
     lastLines: ["cannot start $ETCD"],
