@@ -27,8 +27,6 @@ const HELP = `npm run bench -- api [flags]
   --etcd FILE     with --kube-apiserver: the etcd below it (default: the one on the PATH)
   --node FILE     with --kube-apiserver: the Node.js that runs Sagong (default: Node 26, which
                   \`npm run tools\` installs)
-  --write-workers N
-                  with --kube-apiserver: also measure Sagong with N forced write workers
   --rounds N      with --kube-apiserver: number of rounds (default 3)
   --json FILE     with --kube-apiserver: write rates, CPU times and memory to FILE
   --no-build      use the existing build`;
@@ -44,7 +42,6 @@ const { flags } = readCommandLine(HELP, {
   "kube-apiserver": { type: "string" },
   etcd: { type: "string", default: "etcd" },
   node: { type: "string", default: `${root}.tools/node-26/bin/node` },
-  "write-workers": { type: "whole" },
   rounds: { type: "whole", default: 3 },
   json: { type: "string" },
   "no-build": { type: "boolean" },
@@ -59,9 +56,9 @@ if (flags["kube-apiserver"] !== undefined) {
   const { bundleProgram } = await import("../build/bundled-program.mjs");
   if (!flags["no-build"]) await bundleProgram();
   const { compareWithKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
-  const { "kube-apiserver": binary, "warm-up": warmUp, etcd, node, rounds, pods, json } = flags;
-  const others = { before: flags.before, writeWorkers: flags["write-workers"] };
-  await compareWithKubeApiServer({ binary, etcd, node, rounds, pods, warmUp, json, ...others });
+  const { "kube-apiserver": binary, "warm-up": warmUp, etcd, node, rounds, pods } = flags;
+  const { json, before } = flags;
+  await compareWithKubeApiServer({ binary, etcd, node, rounds, pods, warmUp, json, before });
   process.exit(0);
 }
 // Imported after the build, which creates these modules.

@@ -53,7 +53,6 @@ export const JOURNEYS = [
   "test/console/editor.test.ts",
   "test/kubernetes/guestbook.test.ts",
   "test/network/pod-check.test.ts",
-  "test/network/ingress-workers.test.ts",
   "test/kubernetes/aggregation.test.ts",
   "test/kubernetes/monitoring.test.ts",
   "test/kubernetes/plan-reality.test.ts",

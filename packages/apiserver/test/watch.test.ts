@@ -257,10 +257,13 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const next = Number(textAt(created, "metadata.resourceVersion")) + 2;
     const watch = await open(path, `resourceVersion=${next}`);
     expect(watch.status).toBe(200);
-    await create(path, "b");
-    await create(path, "c");
-    await create(path, "d");
-    expect(await readEvents(watch, 1)).toEqual([["ADDED", "d"]]);
+    // The server's own writes may take versions in between.
+    const later: string[][] = [];
+    for (const name of ["b", "c", "d"]) {
+      const version = Number(textAt(await create(path, name), "metadata.resourceVersion"));
+      if (version > next) later.push(["ADDED", name]);
+    }
+    expect(await readEvents(watch, later.length)).toEqual(later);
     watch.stop();
   });
 

@@ -5,13 +5,7 @@
 import { writeSync } from "node:fs";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { errorText, hasCode, splitComponents } from "@sagong/base";
-import {
-  backgroundClock,
-  CONNECT_OPTIONS,
-  exitWithNpm,
-  type ParentChannel,
-  PLATFORM,
-} from "@sagong/base/real";
+import { backgroundClock, CONNECT_OPTIONS, exitWithNpm, PLATFORM } from "@sagong/base/real";
 import {
   type Command,
   escapedOutput,
@@ -70,7 +64,6 @@ const io: Io = {
   ...processOutput(process, isSupervised),
   program: [nodeCommand(process), process.argv[1] ?? ""],
   terminal: process.stdin.isTTY ? { setRaw, onSize: onTerminalResize } : undefined,
-  parent: process.send && (process as ParentChannel), // A process with `send` has the whole channel.
   signal: stop.signal,
 };
 if (io.isErrTerminal) {

@@ -22,7 +22,6 @@ import { startKubeApiServer, startSagong } from "./start-targets.mjs";
  * @property {number} warmUp number of pods between the first measurement and the second
  * @property {string | undefined} json file for the record
  * @property {string | undefined} before another checkout to measure, with a current bundle
- * @property {number | undefined} writeWorkers number of forced write workers in a further setup
  *
  * @typedef {import("./measure-target.mjs").TargetResult} TargetResult
  * @typedef {{ sagong: TargetResult, peer: TargetResult, others?: Record<string, TargetResult> }} Run
@@ -44,8 +43,10 @@ export async function compareWithKubeApiServer(options) {
     const peer = await startAndMeasure(startKubeApiServer, options);
     /** @type {Record<string, TargetResult>} */
     const others = {};
-    for (const [name, setup] of otherSetups(options))
-      others[name] = await startAndMeasure((_, folder) => startSagong(setup, folder), options);
+    if (options.before !== undefined) {
+      const setup = { node: options.node, checkout: options.before };
+      others["before"] = await startAndMeasure((_, folder) => startSagong(setup, folder), options);
+    }
     runs.push({ sagong, peer, others });
     printRuns(`round ${round}`, runs.slice(-1));
   }
@@ -61,16 +62,6 @@ function runsBundle(checkout) {
     statSync(`${checkout}/node_modules/.cache/${file}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   // The build's stamp has the second name in earlier releases.
   return timeOf("sagong/program.js") > (timeOf("sagong-build") || timeOf("sagong-shapes"));
-}
-
-/** @param {Options} options */
-function otherSetups({ node, before, writeWorkers }) {
-  /** @type {Map<string, Parameters<typeof startSagong>[0]>} */
-  const setups = new Map();
-  if (before !== undefined) setups.set("before", { node, checkout: before });
-  if (writeWorkers !== undefined)
-    setups.set("workers", { node, flags: [`--apiserver-arg=write-workers=${writeWorkers}`] });
-  return setups;
 }
 
 /**

@@ -22,14 +22,14 @@ const PORT_OFFSET = 17_000;
  */
 
 /**
- * @param {{ node: string, checkout?: string, flags?: readonly string[] }} programs
+ * @param {{ node: string, checkout?: string }} programs
  * @param {string} folder
  * @returns {Promise<Target>}
  */
-export async function startSagong({ node, checkout = root, flags = [] }, folder) {
+export async function startSagong({ node, checkout = root }, folder) {
   const words = ["start", `--data-dir=${folder}/data`, `--port-offset=${PORT_OFFSET}`];
   const program = resolve(checkout, "packages/cli/bin/sagong.mjs");
-  const child = spawn(node, [program, ...words, ...flags], {
+  const child = spawn(node, [program, ...words], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   let said = "";

@@ -125,7 +125,7 @@ export function cpuMicrosWithChildren(pid) {
 }
 
 /** Children that the main thread of a process has started. @param {number | undefined} pid */
-export function childrenOf(pid) {
+function childrenOf(pid) {
   const text = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   return text.trim().split(" ").filter(Boolean).map(Number);
 }

@@ -12,13 +12,11 @@ import { promisify } from "node:util";
 import { INGRESSES } from "../../../packages/api/dist/resources.js";
 import { parseOutput, parseTimes } from "../shared/h2load.mjs";
 import { median } from "../shared/statistics.mjs";
-import { childrenOf, cpuMicrosWithChildren, MODES, waitUntil } from "./network-bench.mjs";
+import { cpuMicrosWithChildren, MODES, waitUntil } from "./network-bench.mjs";
 
 const HOSTS = ["127.1.1.1", "127.1.1.2"];
 const PORT = 8080;
 const INGRESS_PORT = 10_080;
-/** HTTP port of an ingress that starts no further processes. */
-const ALONE_PORT = 10_089;
 const HAPROXY_PORT = 10_081;
 const SAME_FIELDS_PORT = 10_084;
 const NGINX_PORT = 10_083;
@@ -31,8 +29,6 @@ const TURNS = 25;
 const TURN_SHARE = 0.2;
 const CONNECTIONS = 32;
 const WARM_UP = 5_000;
-/** Time under load in which the ingress starts as many processes as it needs. */
-const GROWTH_MS = 10_000;
 
 /**
  * `cpuMicros` is the proxy's CPU time per request; undefined for a direct connection. `ofHaproxy`
@@ -90,15 +86,7 @@ export async function measureSpeed(bench, { folder, requests }) {
 async function compareProxies(bench, { folder, requests }) {
   const args = [`--http-port=${INGRESS_PORT}`, `--https-port=${INGRESS_PORT + 2}`];
   const ingress = bench.startComponent("ingress", args);
-  const aloneArgs = [`--http-port=${ALONE_PORT}`, `--https-port=${ALONE_PORT + 1}`];
-  const proxies = [
-    { name: "ingress", port: INGRESS_PORT, process: ingress },
-    {
-      name: "ingress, 1 process",
-      port: ALONE_PORT,
-      process: bench.startComponent("ingress", [...aloneArgs, "--max-processes=1"]),
-    },
-  ];
+  const proxies = [{ name: "ingress", port: INGRESS_PORT, process: ingress }];
   for (const { name, program, port, settings, args: argsOf } of OTHERS) {
     if (!isInstalled(program)) continue;
     const file = `${folder}/${port}.conf`;
@@ -111,9 +99,6 @@ async function compareProxies(bench, { folder, requests }) {
     await waitUntil(`${name} answers`, () => isUrlAnswering(urlOf(port)));
     await runLoad(urlOf(port), { folder, requests: WARM_UP });
   }
-  const grownMs = performance.now() + GROWTH_MS;
-  while (performance.now() < grownMs) await runLoad(urlOf(INGRESS_PORT), { folder, requests });
-  const processes = 1 + childrenOf(ingress.pid).length;
   /** @type {SpeedRow[]} */
   const turns = [];
   const ofTurn = Math.ceil(requests * TURN_SHARE);
@@ -134,7 +119,7 @@ async function compareProxies(bench, { folder, requests }) {
     const own = turns.filter((one) => one.name === name);
     const middle = (/** @type {(row: SpeedRow) => number} */ value) => median(own.map(value));
     return {
-      name: name === "ingress" ? `ingress, ${processes} processes` : name,
+      name,
       perSecond: middle(({ perSecond }) => perSecond),
       p50Ms: middle(({ p50Ms }) => p50Ms),
       p99Ms: middle(({ p99Ms }) => p99Ms),

@@ -149,11 +149,6 @@ function workersPlugin(options) {
       async handler(code, id) {
         const [url = "", up = "", folder = "", name] = WORKER_URL.exec(code) ?? [];
         const input = resolve(id, "..", up, "src", folder, `${name}.ts`);
-        // This worker needs 2 MB of the API server's code, so it shares the chunks.
-        if (name === "write-worker") {
-          const chunk = this.emitFile({ type: "chunk", id: input, name });
-          return code.replace(url, `new URL(import.meta.ROLLUP_FILE_URL_${chunk})`);
-        }
         const source = sources.get(input) ?? (await bundleWorker({ ...options, input }));
         sources.set(input, source);
         const hash = createHash("sha256").update(source).digest("hex").slice(0, 8);

@@ -22,7 +22,6 @@ interface MatchingPlugins {
 export class AdmissionChain {
   readonly #pluginsByWrite: WriteKindCache<MatchingPlugins>;
   readonly #names: readonly string[];
-  readonly #withRules: readonly AdmissionPlugin[];
   readonly #podSecurity: AdmissionPlugin | undefined;
 
   /**
@@ -34,7 +33,6 @@ export class AdmissionChain {
     names: readonly string[] = plugins.map(({ name }) => name),
   ) {
     this.#names = names;
-    this.#withRules = plugins.filter((plugin) => "findRules" in plugin);
     this.#podSecurity = plugins.find(({ name }) => name === POD_SECURITY);
     this.#pluginsByWrite = new WriteKindCache((write) => {
       const all = [...plugins, ROLE_ESCALATION, BINDING_ESCALATION];
@@ -50,15 +48,6 @@ export class AdmissionChain {
 
   has(name: string): boolean {
     return this.#names.includes(name);
-  }
-
-  /** Whether a webhook or a policy may apply to this kind of write. */
-  async hasRules(request: AdmissionRequest, reader: AdmissionReader): Promise<boolean> {
-    for (const plugin of this.#withRules) {
-      const found = plugin.findRules?.(request, reader) ?? [];
-      if ((found instanceof Promise ? await found : found).length > 0) return true;
-    }
-    return false;
   }
 
   /** Resolves with the object after all changes by plug-ins. Rejects with the first refusal. */

@@ -70,11 +70,6 @@ export interface AdmissionPlugin {
    * names the fields that it may change. Reads use the server's permissions, not the user's.
    */
   admit?(request: AdmissionRequest, reader: AdmissionReader): KubeObject | Promise<KubeObject>;
-  /** Returns the webhooks or policies that may apply to this kind of write, whatever its object. */
-  findRules?(
-    request: AdmissionRequest,
-    reader: AdmissionReader,
-  ): readonly unknown[] | Promise<readonly unknown[]>;
   /** Checks the object that will be stored, and throws or rejects to refuse it. Changes nothing. */
   validate?(request: AdmissionRequest, reader: AdmissionReader): void | Promise<void>;
 }

@@ -80,15 +80,6 @@ const onDemand = (plugin: AdmissionPlugin): PluginEntry => ({
 /** The registry itself charges writes to quotas, in the same transaction (`registry/quota-charges.ts`). */
 export const RESOURCE_QUOTA = "ResourceQuota";
 
-/** The plug-ins that `Registry.hasDynamicAdmission()` asks. Write workers run without them. */
-export const DYNAMIC_PLUGINS: readonly string[] = [
-  "MutatingAdmissionPolicy",
-  "MutatingAdmissionWebhook",
-  "ValidatingAdmissionPolicy",
-  "ValidatingAdmissionWebhook",
-  RESOURCE_QUOTA,
-];
-
 export const PLUGIN_TABLE: readonly PluginEntry[] = [
   onDemand({ name: "AlwaysAdmit", operations: [] }),
   onDemand(NAMESPACE_AUTO_PROVISION),

@@ -16,7 +16,6 @@ import {
   type ObjectList,
   type Pause,
   type Resource,
-  RESOURCE_QUOTAS,
   ResourceCatalogue,
   runWithPauses,
   type ServedDefinition,
@@ -289,12 +288,6 @@ export class Registry {
     return [...this.#caches.values()].every((cache) => cache.isReady);
   }
 
-  /** Waits until the started caches have reached these versions, by storage folder. */
-  async waitForCaches(versions: ReadonlyMap<string, number>): Promise<void> {
-    for (const [folder, version] of versions)
-      await this.#caches.get(folder)?.waitForVersion(version, REACH_LIMIT_MS);
-  }
-
   /** Waits until the started caches have every change that the store has now. */
   async catchUp(): Promise<void> {
     const version = await this.#dependencies.storage.currentVersion();
@@ -459,18 +452,6 @@ export class Registry {
     const admitted = await admission.admit({ ...sent, object }, this.#writes);
     await admission.validate({ ...sent, object: admitted }, this.#writes);
     return admitted;
-  }
-
-  /** Whether a webhook, a policy or a quota may apply to writes of whole objects in a namespace. */
-  async hasDynamicAdmission(
-    operation: "create" | "update",
-    kind: KindDefinition,
-    namespace: string | undefined,
-  ): Promise<boolean> {
-    const object = { metadata: { namespace } };
-    const request = { operation, kind, object, before: undefined, context: SERVER_CONTEXT };
-    if (await this.#writes.admission.hasRules(request, this.#writes)) return true;
-    return (await this.#writes.list(RESOURCE_QUOTAS, namespace)).length > 0;
   }
 
   change(change: ObjectUpdate): Promise<KubeObject> {

@@ -20,7 +20,7 @@ import type { RequestLifetime } from "../admission/write-context.js";
 export const REQUEST_TIMEOUT_MS = 60_000;
 
 /** The request ended before its next attempt. No attempt has stored anything. */
-export class WriteAbandonedError extends ApiError {
+class WriteAbandonedError extends ApiError {
   constructor(key: string) {
     super("Timeout", `Timeout: the request ended while it competed with other writes for ${key}`);
   }

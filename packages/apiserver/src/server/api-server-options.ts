@@ -98,7 +98,7 @@ export interface StartApiServerOptions {
   readonly requestTimeoutMs?: number | undefined;
   /** Whether flow schemas and priority levels determine the order of requests. Default: true. */
   readonly isFair?: boolean | undefined;
-  /** Number of worker threads for writes. Default: 0. */
+  /** Has no effect. Earlier releases started this number of threads for writes. */
   readonly writeWorkers?: number | undefined;
   /** Audit log. Default: none. */
   readonly audit?: AuditSettings | undefined;

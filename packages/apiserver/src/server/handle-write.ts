@@ -1,5 +1,11 @@
 /** POST, PUT and PATCH of objects and subresources: prepares the body for `writeObject`. */
-import { badRequest, parseQueryBoolean, runWithPauses, type Steps } from "@sagong/api";
+import {
+  badRequest,
+  parseQueryBoolean,
+  runWithPauses,
+  type ServedDefinition,
+  type Steps,
+} from "@sagong/api";
 import { duplicateFields, JsonSyntaxError, parseJson } from "@sagong/api/codec";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
 import type { PatchType } from "@sagong/client";
@@ -9,16 +15,20 @@ import { type WriteContent, writeObject, type WriteResult } from "../registry/wr
 import { sendWarnings } from "./http-exchange.js";
 import { parseYamlInSteps } from "./parse-yaml.js";
 import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
-import { parseWriteOptions, type WriteCall } from "./resource-request.js";
+import { parseWriteOptions, type ResourceCall } from "./resource-request.js";
 import { sendWriteResult } from "./send-response.js";
 import { YamlSyntaxError } from "./yaml-value.js";
 
-export function handleCreate(call: WriteCall): Promise<void> {
-  return writeBody(call, "create", parseWriteOptions(call, "CreateOptions"));
+type WriteCall = ResourceCall<ServedDefinition>;
+
+export async function handleCreate(call: WriteCall): Promise<void> {
+  const context = parseWriteOptions(call, "CreateOptions");
+  await write(call, context, { verb: "create", parse: await readBodyAndCreateParser(call) });
 }
 
-export function handleUpdate(call: WriteCall): Promise<void> {
-  return writeBody(call, "update", parseWriteOptions(call, "UpdateOptions"));
+export async function handleUpdate(call: WriteCall): Promise<void> {
+  const context = parseWriteOptions(call, "UpdateOptions");
+  await write(call, context, { verb: "update", parse: await readBodyAndCreateParser(call) });
 }
 
 const PATCH_TYPES: ReadonlyMap<string, PatchType> = new Map([
@@ -43,9 +53,7 @@ export async function handlePatch(call: WriteCall): Promise<void> {
   const type = types.get(media);
   if (type === undefined) throw unsupportedMediaType([...types.keys(), APPLY]);
   const context = parseWriteOptions(call, "PatchOptions");
-  const body = await readWriteBody(call);
-  if (await call.server.workers?.tryHandle(call, body)) return;
-  const steps = parsePatch(body.toString("utf8"), type);
+  const steps = parsePatch((await readWriteBody(call)).toString("utf8"), type);
   const patch = await runWithPauses(steps, call.server.registry.pause);
   call.audit?.recordRequestBody(patch.patch);
   await write(call, context, { verb: "patch", patch });
@@ -90,22 +98,18 @@ async function readWriteBody({ request, server }: WriteCall): Promise<Buffer> {
   return body;
 }
 
-async function writeBody(
+async function readBodyAndCreateParser(
   call: WriteCall,
-  verb: "create" | "update",
-  context: WriteContext,
-): Promise<void> {
+): Promise<(expected: ExpectedKind) => Promise<ObjectSource>> {
   const body = await readWriteBody(call);
-  const { schema, registry, workers } = call.server;
-  if (await workers?.tryHandle(call, body)) return;
+  const { schema, registry } = call.server;
   const contentType = call.request.headers["content-type"];
-  const parse = async (expected: ExpectedKind): Promise<ObjectSource> => {
+  return async (expected) => {
     const steps = parseBody(body, { schema, contentType, expected });
     const source = await runWithPauses(steps, registry.pause);
     call.audit?.recordRequestBody(source.tree);
     return source;
   };
-  await write(call, context, { verb, parse });
 }
 
 /**

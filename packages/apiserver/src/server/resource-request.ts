@@ -39,20 +39,6 @@ export interface ResourceCall<K extends ServedDefinition = KindDefinition> exten
   readonly server: HandlerDependencies;
 }
 
-/** A call with only those parts of the server that a worker thread also has. */
-export interface WriteCall extends ApiCall {
-  readonly resource: ServedDefinition;
-  readonly server: Pick<
-    HandlerDependencies,
-    "clock" | "registry" | "schema" | "tokens" | "workers"
-  >;
-}
-
-export interface WriteDelegate {
-  /** Answers the request, or resolves with false if the caller must handle it. */
-  tryHandle(call: WriteCall, body: Buffer): Promise<boolean>;
-}
-
 /** Whether the resource has stored objects, unlike reviews. */
 export function isStoredResourceCall(call: ResourceCall<ServedDefinition>): call is ResourceCall {
   return !isReview(call.resource);

@@ -1,5 +1,5 @@
 /** Sends responses in a format that the client accepts, and no faster than the client reads. */
-import { ApiError, apiVersionOf, type KubeObject } from "@sagong/api";
+import { ApiError, apiVersionOf, type KubeObject, type ServedDefinition } from "@sagong/api";
 import { messageTypeOf } from "@sagong/api/codec";
 import type { ListMeta, Status } from "@sagong/api/gen/meta-v1";
 import { listKindOf } from "@sagong/api/kinds";
@@ -18,15 +18,13 @@ import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js
 import type { Media, StreamMedia } from "./media/media.js";
 import { protobufMedia } from "./media/protobuf-media.js";
 import { type ResponseKind, ObjectEncoder } from "./object-encoder.js";
-import {
-  type ApiCall,
-  includeObjectOf,
-  type ResourceCall,
-  type WriteCall,
-} from "./resource-request.js";
+import { type ApiCall, includeObjectOf, type ResourceCall } from "./resource-request.js";
 
 /** Throws `ApiError` NotAcceptable. */
-export function negotiateFormat(call: WriteCall, isWatch = false): AcceptedFormat {
+export function negotiateFormat(
+  call: ResourceCall<ServedDefinition>,
+  isWatch = false,
+): AcceptedFormat {
   const { request, server } = call;
   const kind = responseKind(call);
   const type = { kind: kind.kind, apiVersion: apiVersionOf(kind) };
@@ -42,19 +40,26 @@ export function negotiateFormat(call: WriteCall, isWatch = false): AcceptedForma
 }
 
 /** The kind in the response: the resource's kind, or the requested subresource's kind. */
-function responseKind({ resource, info: { subresource } }: WriteCall): ResponseKind {
+function responseKind({
+  resource,
+  info: { subresource },
+}: ResourceCall<ServedDefinition>): ResponseKind {
   if (subresource === undefined) return resource;
   const part = resource.subresources.find(({ name }) => name === subresource);
   return part === undefined || part.kind === resource.kind ? resource : part;
 }
 
 /** Sends the result of a write or of a subresource read. The result may be a Status. */
-export function sendWriteResult(call: WriteCall, part: KubeObject, code = 200): Promise<void> {
+export function sendWriteResult(
+  call: ResourceCall<ServedDefinition>,
+  part: KubeObject,
+  code = 200,
+): Promise<void> {
   return part.kind === "Status" ? sendStatus(call, part, code) : sendObject(call, part, code);
 }
 
 export function sendObject(
-  call: WriteCall,
+  call: ResourceCall<ServedDefinition>,
   object: CachedObject | KubeObject,
   code = 200,
 ): Promise<void> {
@@ -82,7 +87,11 @@ export function sendList(
   return send(call, { code: 200, media, parts });
 }
 
-export function createObjectEncoder(call: WriteCall, media: Media, isWatch = false): ObjectEncoder {
+export function createObjectEncoder(
+  call: ResourceCall<ServedDefinition>,
+  media: Media,
+  isWatch = false,
+): ObjectEncoder {
   return new ObjectEncoder({
     kind: responseKind(call),
     accepted: negotiateFormat(call, isWatch),
@@ -91,13 +100,20 @@ export function createObjectEncoder(call: WriteCall, media: Media, isWatch = fal
   });
 }
 
-export function sendStatus(call: WriteCall, value: KubeObject | Status, code = 200): Promise<void> {
+export function sendStatus(
+  call: ResourceCall<ServedDefinition>,
+  value: KubeObject | Status,
+  code = 200,
+): Promise<void> {
   const media = mediaOf(call, negotiateFormat(call).media);
   call.audit?.recordResponse(value);
   return send(call, { code, media, parts: encodeValue(media, value) });
 }
 
-function toServedForm({ resource }: WriteCall, { object }: CachedObject): KubeObject {
+function toServedForm(
+  { resource }: ResourceCall<ServedDefinition>,
+  { object }: CachedObject,
+): KubeObject {
   return fromStored(resource, object);
 }
 
@@ -114,7 +130,7 @@ export function errorMedia(accept: string | undefined, schema: Schema): Media {
   return form?.media === "yaml" ? YAML_MEDIA : JSON_MEDIA;
 }
 
-function mediaOf(call: WriteCall, name: MediaName): Media {
+function mediaOf(call: ResourceCall<ServedDefinition>, name: MediaName): Media {
   if (name === "protobuf") return protobufMedia(call.server.schema);
   if (name === "yaml") return YAML_MEDIA;
   return wantsPretty(call) ? PRETTY_JSON_MEDIA : JSON_MEDIA;

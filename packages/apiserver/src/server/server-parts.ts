@@ -13,7 +13,6 @@ import type { Registry } from "../registry/registry.js";
 import type { HealthCheck } from "./health.js";
 import type { KeySharing } from "./join-control-plane.js";
 import type { Aggregation } from "./parts/open-aggregation.js";
-import type { WriteDelegate } from "./resource-request.js";
 import type { SharedDelay } from "./shared-delay.js";
 
 export interface ApiServerDependencies {
@@ -24,8 +23,6 @@ export interface ApiServerDependencies {
   readonly logger: Logger;
   /** Orders requests under load. If undefined, all requests are accepted up to `limits`. */
   readonly fairness?: PriorityAndFairness | undefined;
-  /** Undefined: the main thread handles all writes. */
-  readonly workers?: WriteDelegate | undefined;
   /** Undefined: there is no audit log. */
   readonly audit?: AuditTrail | undefined;
   /** Additional metrics for `/metrics`. */

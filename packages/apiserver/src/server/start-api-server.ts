@@ -25,7 +25,6 @@ import { openCertificates } from "./parts/open-certificates.js";
 import { openListeners } from "./parts/open-listeners.js";
 import { openRegistry } from "./parts/open-registry.js";
 import { openStorage } from "./parts/open-storage.js";
-import { openWriteWorkers } from "./parts/open-write-workers.js";
 import { createPartChecks } from "./parts/part-checks.js";
 import { serverNetwork } from "./parts/server-network.js";
 import { serveResourceMetrics } from "./resource-metrics.js";
@@ -84,15 +83,15 @@ async function openApiServer(
 ): Promise<RunningApiServer> {
   const { opened, logger } = dependencies;
   const { pkiDir, authentication: methods = {}, limits = DEFAULT_LIMITS } = options;
+  if (options.writeWorkers)
+    logger.warn("--write-workers has no effect: the main thread handles all writes");
   const network = serverNetwork(options);
   const certificates = await openCertificates(options, network, dependencies);
   const { pki, nodeClient, proxyClient, requestHeader } = certificates;
   const audit = options.audit && openAudit(options.audit, dependencies);
   opened.add(() => audit?.close());
   const storage = await openStorage(options, dependencies);
-  const workers = openWriteWorkers(options, { ...dependencies, ...storage });
-  opened.add(() => workers?.close());
-  const base = { ...dependencies, ...network, ...storage, nodeClient, workers };
+  const base = { ...dependencies, ...network, ...storage, nodeClient };
   const { registry, webhooks, access } = await openRegistry(options, base);
   const local = { ...base, registry, client: new InProcessClient({ ...base, registry }) };
   const authentication = await openAuthentication(methods, { ...local, pkiDir, clusterCa: pki.ca });

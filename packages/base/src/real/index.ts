@@ -58,5 +58,4 @@ export {
   type Environment,
   parseProxyUrl,
 } from "./outgoing/proxy-choice.js";
-export type { ParentChannel } from "./parent-channel.js";
 export { trustIntermediateCas, trustOptions } from "./trust-options.js";

@@ -11,7 +11,7 @@ import { addClusterFlags, type ClusterSettings, clusterSettings } from "./securi
 export function apiServerArgOption(): Option {
   return new Option(
     "--apiserver-arg <flag=value>",
-    "set a flag of sagong apiserver for admission, authentication, authorization, audit, fairness, encryption or workers; may be repeated",
+    "set a flag of sagong apiserver for admission, authentication, authorization, audit, fairness or encryption; may be repeated",
   ).argParser((text, before: readonly string[] | undefined) =>
     text === "" ? (before ?? []) : [...(before ?? []), `--${text.replace(/^--/, "")}`],
   );

@@ -12,7 +12,7 @@ import {
   type StartApiServerOptions,
 } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
-import { type Command as Program, InvalidArgumentError } from "commander";
+import type { Command as Program } from "commander";
 import { parseBooleanFlag, readFlagValue, parseWholeNumber } from "../command-line.js";
 import {
   addServerPolicyFlags,
@@ -66,11 +66,7 @@ export function addClusterFlags(program: Program): Program {
       (path) => read(() => readAdmissionFile(path)),
     )
     .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true)
-    .option(
-      "--write-workers <n>",
-      "API server threads for writes of workloads (default: 0)",
-      parseWorkerCount,
-    );
+    .option("--write-workers <n>", "has no effect; accepted for older scripts", parseWholeNumber);
   return addServerPolicyFlags(addAuthorizationFlags(addAuthenticationFlags(program)));
 }
 
@@ -97,14 +93,6 @@ export function clusterSettings(program: Program): ClusterSettings | string {
     if (!SETTINGS_ERRORS.some((type) => error instanceof type)) throw error;
     return errorText(error);
   }
-}
-
-const WORKERS_MAX = 16;
-
-function parseWorkerCount(text: string): number {
-  const count = parseWholeNumber(text);
-  if (count <= WORKERS_MAX) return count;
-  throw new InvalidArgumentError(`Expected 0 to ${WORKERS_MAX}.`);
 }
 
 const SETTINGS_ERRORS = [

@@ -2,16 +2,10 @@
  * `sagong ingress`: an ingress controller that forwards external HTTP requests to services. Works
  * with any Kubernetes API server.
  */
-import { availableParallelism } from "node:os";
 import { ipFamilyOf } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
-import {
-  INGRESS_DEFAULTS,
-  startIngress,
-  startIngressWorker,
-  type WorkerProgram,
-} from "@sagong/network/ingress";
+import { INGRESS_DEFAULTS, startIngress } from "@sagong/network/ingress";
 import { InvalidArgumentError, Option } from "commander";
 import {
   createProgram,
@@ -32,15 +26,11 @@ interface Flags {
   readonly httpsPort: number;
   readonly nodeName?: string;
   readonly ingressEngine: "haproxy" | "sagong";
-  readonly maxProcesses: number;
-  /** Number of this worker; undefined in the first process. */
-  readonly worker?: number;
+  readonly maxProcesses?: number;
   readonly logLevel: LogLevel;
 }
 
 const PORT_MAX = 65_535;
-/** Default limit of processes. One process forwards more than 10,000 requests per second. */
-const PROCESSES_MAX = 4;
 
 export async function ingressCommand(args: readonly string[], io: Io): Promise<number> {
   const { hosts, httpPort, httpsPort } = INGRESS_DEFAULTS;
@@ -66,19 +56,8 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
       "--node-name <name>",
       "node of this machine, if several machines run the ingress controller; the service uses only those with a ready node",
     )
-    .addOption(
-      new Option(
-        "--max-processes <n>",
-        "maximum number of processes for requests; another one starts when the others are busy",
-      )
-        .argParser(parseProcessCount)
-        .default(
-          Math.min(availableParallelism(), PROCESSES_MAX),
-          `one per CPU core, at most ${PROCESSES_MAX}`,
-        ),
-    )
+    .option("--max-processes <n>", "has no effect; accepted for older scripts", parseProcessCount)
     .addOption(ingressEngineOption())
-    .addOption(new Option("--worker <number>").argParser(Number).hideHelp())
     .addOption(logLevelOption())
     .addHelpText(
       "after",
@@ -86,7 +65,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
     );
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  const { kubeconfig, logLevel, listen, maxProcesses, worker, ingressEngine, ...rest } =
+  const { kubeconfig, logLevel, listen, maxProcesses, ingressEngine, ...rest } =
     program.opts<Flags>();
   return runDaemon(
     {
@@ -94,37 +73,17 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
       logLevel,
       start: (surroundings) => {
         const { logger } = surroundings;
-        if (ingressEngine === "haproxy" && worker === undefined) logger.warn(HAPROXY_NOTE);
+        if (ingressEngine === "haproxy") logger.warn(HAPROXY_NOTE);
+        if (maxProcesses !== undefined)
+          logger.warn("--max-processes has no effect: one process forwards all requests");
         const options = { ...rest, hosts: listen, publicHosts: rest.publicListen };
-        const workers = workerProgram(args, io, maxProcesses);
         return withApiClient(kubeconfig, surroundings, (dependencies) =>
-          worker !== undefined && io.parent
-            ? startIngressWorker(io.parent, options, {
-                ...dependencies,
-                logger: logger.with({ worker }),
-              })
-            : startIngress({ ...options, workers }, dependencies),
+          startIngress(options, dependencies),
         );
       },
     },
     io,
   );
-}
-
-/** Each worker runs this same program with the same flags. */
-function workerProgram(
-  args: readonly string[],
-  { program, env, err }: Io,
-  processesMax: number,
-): WorkerProgram {
-  return {
-    processesMax,
-    commandOf: (worker) => [...program, "ingress", ...args, `--worker=${worker}`],
-    // A supervised process stops when its standard input closes. A worker's input closes when this
-    // process ends.
-    env: { ...env, SAGONG_SUPERVISED: "1" },
-    print: err,
-  };
 }
 
 function parseAddresses(text: string): readonly string[] {

@@ -60,7 +60,7 @@ export async function discoverGatewayApi(
 
 export class GatewayInformers {
   readonly #context: ControllerContext;
-  readonly #addresses: (() => readonly string[]) | undefined;
+  readonly #addresses: () => readonly string[];
   readonly #classes;
   readonly #gateways;
   readonly #routes;
@@ -81,11 +81,8 @@ export class GatewayInformers {
       grantVersion,
     }: {
       readonly grantVersion: string;
-      /**
-       * The addresses to report in gateway statuses. Undefined if another process writes the
-       * status.
-       */
-      readonly addresses: (() => readonly string[]) | undefined;
+      /** The addresses to report in gateway statuses. */
+      readonly addresses: () => readonly string[];
     },
   ) {
     this.#context = context;
@@ -108,7 +105,7 @@ export class GatewayInformers {
   /** `onChange`: called when a new plan may be needed. */
   start(onChange: () => void): void {
     this.#onChange = onChange;
-    if (this.#addresses) this.#queue.add(`${GATEWAY_CLASSES.resource}/`);
+    this.#queue.add(`${GATEWAY_CLASSES.resource}/`);
     this.#classes.onChange(onChange);
     this.#gateways.onChange(onChange);
     this.#routes.onChange(onChange);
@@ -139,7 +136,6 @@ export class GatewayInformers {
       findCertificateError,
       compile: this.#compile ?? (() => undefined),
     });
-    if (!this.#addresses) return this.#plan;
     const add = (resource: string, objects: readonly KubeObject[]): void => {
       for (const object of objects) this.#queue.add(`${resource}/${keyText(keyOf(object))}`);
     };
@@ -188,7 +184,7 @@ export class GatewayInformers {
   async #writeGatewayStatus(object: Stored<Gateway> | undefined, key: string): Promise<void> {
     const listeners = this.#plan?.listeners.get(key);
     if (!object || !listeners) return;
-    const around = { nowText: this.#context.nowText(), addresses: this.#addresses?.() ?? [] };
+    const around = { nowText: this.#context.nowText(), addresses: this.#addresses() };
     const wanted = gatewayStatus(object, listeners, around);
     await writeStatus(this.#context.client, GATEWAYS, { object, wanted });
   }

@@ -7,5 +7,3 @@ export { MessageError } from "./http1/message/message-error.js";
 export { parseRequestHead } from "./http1/message/request-head.js";
 export { type BodyEnd, parseResponseHead } from "./http1/message/response-head.js";
 export { INGRESS_DEFAULTS, type RunningIngress, startIngress } from "./start-ingress.js";
-export { startIngressWorker } from "./workers/start-ingress-worker.js";
-export type { WorkerProgram } from "./workers/worker-process.js";

@@ -1,7 +1,4 @@
-/**
- * The parts that every ingress process has: client connections, and informers for routes, endpoints
- * and certificates.
- */
+/** The parts of an ingress: client connections, and informers for routes, endpoints and certificates. */
 import { SECRETS } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import { browserPortOf } from "@sagong/base";
@@ -29,8 +26,6 @@ export interface OpenIngressOptions extends Pick<
   readonly nodeName?: string | undefined;
   /** The certificate for hosts that have no certificate of their own. */
   readonly defaultPair: () => KeyPair;
-  /** Whether this process writes the status of gateways. */
-  readonly writesStatus: boolean;
 }
 
 export interface OpenIngress {
@@ -48,15 +43,7 @@ export interface OpenIngress {
 }
 
 export function openIngress(
-  {
-    hosts,
-    publicHosts,
-    ports,
-    nodeName,
-    defaultPair,
-    writesStatus,
-    onListening,
-  }: OpenIngressOptions,
+  { hosts, publicHosts, ports, nodeName, defaultPair, onListening }: OpenIngressOptions,
   dependencies: ComponentDependencies,
 ): OpenIngress {
   const { clock, logger } = dependencies;
@@ -120,7 +107,7 @@ export function openIngress(
     synced: async (signal) => {
       const api = await discoverGatewayApi(context, signal);
       if (api) {
-        const addresses = writesStatus ? () => publicAddresses(service) : undefined;
+        const addresses = (): readonly string[] => publicAddresses(service);
         gateways = new GatewayInformers(context, { ...api, addresses });
       }
       await context.waitForSync(signal);

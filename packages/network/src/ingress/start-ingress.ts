@@ -10,8 +10,6 @@ import { createDefaultPair } from "./http/certificates.js";
 import { IngressStatus } from "./ingress-status.js";
 import { type OpenIngress, openIngress } from "./open-ingress.js";
 import type { Entry } from "./routes/route.js";
-import { IngressWorkers } from "./workers/ingress-workers.js";
-import type { WorkerProgram } from "./workers/worker-process.js";
 
 export const INGRESS_DEFAULTS = {
   hosts: ["127.0.0.1"],
@@ -41,8 +39,6 @@ export interface IngressOptions {
    * Name of this node. Only needed if other nodes serve the same ingresses; see `PublishedService`.
    */
   readonly nodeName?: string | undefined;
-  /** Starts worker processes under load. Default: this process serves all requests. */
-  readonly workers?: WorkerProgram | undefined;
 }
 
 export interface RunningIngress extends RunningComponent {
@@ -60,7 +56,6 @@ export async function startIngress(
     graceMs = INGRESS_DEFAULTS.graceMs,
     publicHosts,
     nodeName,
-    workers: program,
   }: IngressOptions,
   dependencies: ComponentDependencies,
 ): Promise<RunningIngress> {
@@ -74,7 +69,6 @@ export async function startIngress(
       ports: { http: httpPort, https: httpsPort },
       nodeName,
       defaultPair,
-      writesStatus: true,
       onListening: (open) => {
         ports = open;
         parts.service.setAddress({ address: reachableAddress(hosts.at(-1)), ports: open });
@@ -89,9 +83,6 @@ export async function startIngress(
   const listensLate = nodeName !== undefined;
   if (!listensLate) await server.listen();
   const closing = new AbortController();
-  const workers = program
-    ? new IngressWorkers(server, { program, defaultPair, graceMs }, { clock, logger })
-    : undefined;
   const hasDetour = listensLate && publicHosts !== undefined;
   const warn = (error: unknown): void =>
     logger.warn("cannot change the detour of ports 80 and 443", { error: errorText(error) });
@@ -101,7 +92,6 @@ export async function startIngress(
     if (hasDetour && !closing.signal.aborted) await closeDetour().catch(warn);
     service.start();
     status.start();
-    workers?.start();
   };
   const synced = start();
   synced.catch((error: unknown) => {
@@ -118,9 +108,9 @@ export async function startIngress(
       for (const port of server.openPorts) {
         if (!port.isExtra) port.server.on("connection", () => service.recordUse());
       }
-      const diverted = hasDetour ? divertClients(parts, workers).catch(warn) : undefined;
+      const diverted = hasDetour ? divertClients(parts).catch(warn) : undefined;
       await Promise.all([service.withdraw(), diverted]);
-      await Promise.all([workers?.close(), server.close(graceMs)]);
+      await server.close(graceMs);
       await status.close();
       await parts.close();
     },
@@ -128,16 +118,17 @@ export async function startIngress(
 }
 
 /** Closing an idle connection could cross a request, so active clients are asked to leave first. */
-async function divertClients(
-  { server, service, context, checksClients }: OpenIngress,
-  workers: IngressWorkers | undefined,
-): Promise<void> {
+async function divertClients({
+  server,
+  service,
+  context,
+  checksClients,
+}: OpenIngress): Promise<void> {
   const ports = server.publicPorts;
   if (ports.length === 0) return;
   // A neighbour sees this machine as the client, and a list of private ranges would admit it.
   await openDetour({ ports, neighbours: checksClients() ? [] : service.otherAddresses });
-  if (workers) workers.shedAllConnections();
-  else server.shedConnections(1);
+  server.shedConnections();
   for (let ms = 0; ms < LEAVE_MS && (ms === 0 || server.connections > 0); ms += LEAVE_POLL_MS)
     await sleep(context.clock, LEAVE_POLL_MS);
 }

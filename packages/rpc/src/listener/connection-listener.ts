@@ -182,19 +182,11 @@ export class ConnectionListener {
     return { host, port: typeof bound === "object" && bound ? bound.port : port };
   }
 
-  /**
-   * Accepts the connections of a server that already listens. Another process may accept from the
-   * same socket.
-   */
+  /** Accepts the connections of a server that already listens. */
   adopt(listener: NetServer, security: ListenRequest["security"]): void {
     const accept = this.#createAcceptHandler(security);
     listener.on("connection", (socket: Socket) => accept(socket.setNoDelay(true)));
     this.#listeners.push(listener);
-  }
-
-  /** Accepts no more connections, until the next server is adopted. The open ones continue. */
-  pause(): void {
-    for (const listener of this.#listeners.splice(0)) listener.close();
   }
 
   /** Number of open connections. */

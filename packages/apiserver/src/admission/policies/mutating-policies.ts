@@ -35,7 +35,6 @@ export function mutatingPolicies(manifests?: StaticManifests): AdmissionPlugin {
     name: NAME,
     operations: ["create", "update"],
     subresources: "all",
-    findRules: (request, reader) => known.of(request, reader),
     admit: (request, reader) => {
       const concerned = known.of(request, reader);
       if (concerned instanceof Promise)

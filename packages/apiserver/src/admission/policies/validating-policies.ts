@@ -39,7 +39,6 @@ export function validatingPolicies(manifests?: StaticManifests): AdmissionPlugin
     name: "ValidatingAdmissionPolicy",
     operations: ["connect", "create", "delete", "update"],
     subresources: "all",
-    findRules: (request, reader) => known.of(request, reader),
     validate: (request, reader) => {
       const concerned = known.of(request, reader);
       if (concerned instanceof Promise)

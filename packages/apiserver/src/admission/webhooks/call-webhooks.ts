@@ -46,7 +46,6 @@ export function mutatingWebhooks(dependencies: WebhookPluginDependencies): Admis
   return {
     name: MUTATING,
     ...ALWAYS,
-    findRules: (request, reader) => hooks.of(request, reader),
     admit: (request, reader) => {
       const concerned = hooks.of(request, reader);
       if (concerned instanceof Promise)
@@ -64,7 +63,6 @@ export function validatingWebhooks(dependencies: WebhookPluginDependencies): Adm
   return {
     name: "ValidatingAdmissionWebhook",
     ...ALWAYS,
-    findRules: (request, reader) => hooks.of(request, reader),
     validate: (request, reader) => {
       const concerned = hooks.of(request, reader);
       if (concerned instanceof Promise)

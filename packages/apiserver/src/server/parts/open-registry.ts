@@ -23,14 +23,12 @@ import { WebhookClient } from "../../webhook/webhook-client.js";
 import { AccessControl } from "../access-control.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
 import { connectToService } from "../proxy/connect-to-service.js";
-import type { WriteWorkers } from "../workers/write-workers.js";
 import type { PartDependencies } from "./closers.js";
 import type { OpenedStorage } from "./open-storage.js";
 
 export interface RegistryDependencies extends PartDependencies, OpenedStorage {
   readonly ranges: ServiceRanges;
   readonly nodeClient: NodeClient;
-  readonly workers?: WriteWorkers | undefined;
 }
 
 export interface OpenedRegistry {
@@ -66,10 +64,7 @@ export async function openRegistry(
     newUid,
     pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
-    recordAuthor: (kind, version, context) => {
-      history.recordAuthor(kind, version, context);
-      dependencies.workers?.recordWrite(kind, version);
-    },
+    recordAuthor: (...write) => history.recordAuthor(...write),
     namespaceCreatedAt: (name) => history.past.findCreateRevision(objectKey(NAMESPACE, { name })),
     storeProblem: () => findWriteRefusal(store),
     authorizer: access.authorizer,

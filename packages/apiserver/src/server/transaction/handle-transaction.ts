@@ -62,8 +62,7 @@ export async function handleTransaction(call: OuterCall): Promise<void> {
         ...call,
         notes,
         audits,
-        // A worker would store its write at once.
-        server: { ...server, registry: transaction.registry, workers: undefined },
+        server: { ...server, registry: transaction.registry },
       };
       const objects = await writeAll(requests, inner);
       const revision = dryRun === "All" ? 0 : await commitTransaction(transaction);

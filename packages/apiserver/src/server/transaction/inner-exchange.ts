@@ -1,6 +1,6 @@
 /**
- * Presents a request within a transaction or a worker in the form that handlers expect, and
- * captures the response as a value.
+ * Presents a request within a transaction in the form that handlers expect, and captures the
+ * response as a value.
  */
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
@@ -19,30 +19,16 @@ export function innerRequest(
   around: HttpRequest,
 ): HttpRequest {
   const bytes = Buffer.from(body === undefined ? "" : writeJson(body));
-  const headers = {
-    accept: "application/json",
-    "content-type": contentType,
-    "content-length": String(bytes.length),
-    "user-agent": around.headers["user-agent"],
-  };
-  return bufferedRequest({ method, url: path, headers }, bytes, around);
-}
-
-/** A request whose content is already in memory. */
-export function bufferedRequest(
-  { method, url, headers }: Pick<HttpRequest, "headers" | "method" | "url">,
-  bytes: Uint8Array,
-  {
-    isSecure,
-    peer,
-    peerIdentity,
-    signal,
-  }: Pick<HttpRequest, "isSecure" | "peer" | "peerIdentity" | "signal">,
-): HttpRequest {
+  const { isSecure, peer, peerIdentity, signal } = around;
   return {
     method,
-    url,
-    headers,
+    url: path,
+    headers: {
+      accept: "application/json",
+      "content-type": contentType,
+      "content-length": String(bytes.length),
+      "user-agent": around.headers["user-agent"],
+    },
     fieldsOf: () => [],
     isSecure,
     peer,
@@ -60,16 +46,12 @@ export class InnerResponse implements HttpResponse {
   headersSent = false;
   writableEnded = false;
   readonly writableNeedDrain: boolean = false;
-  readonly headers: Map<string, readonly string[]> = new Map();
+  readonly #headers = new Map<string, readonly string[]>();
   readonly #parts: Uint8Array[] = [];
 
   /** The response body, which is JSON. */
   get value(): unknown {
-    return readJson(this.bytes.toString("utf8"));
-  }
-
-  get bytes(): Buffer {
-    return Buffer.concat(this.#parts);
+    return readJson(Buffer.concat(this.#parts).toString("utf8"));
   }
 
   get byteLength(): number {
@@ -77,11 +59,11 @@ export class InnerResponse implements HttpResponse {
   }
 
   setHeader(name: string, value: string | readonly string[]): void {
-    this.headers.set(name, typeof value === "string" ? [value] : value);
+    this.#headers.set(name, typeof value === "string" ? [value] : value);
   }
 
   hasHeader(name: string): boolean {
-    return this.headers.has(name);
+    return this.#headers.has(name);
   }
 
   flushHeaders(): void {

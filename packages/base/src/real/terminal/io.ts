@@ -2,7 +2,6 @@
  * The environment of a command. A command is `(args, io) => exit code` and uses neither `process`
  * nor the console, so that tests can run it and read its output.
  */
-import type { ParentChannel } from "../parent-channel.js";
 import type { EscapeExemption } from "./escaped-output.js";
 import type { StatusLine } from "./status-line.js";
 import type { Style } from "./style.js";
@@ -32,8 +31,6 @@ export interface Io {
   readonly columns: number | undefined;
   /** Controls the terminal of `stdin`; undefined if it is not a terminal. */
   readonly terminal?: TerminalControl | undefined;
-  /** Channel to the parent process. Undefined if the parent did not open one. */
-  readonly parent?: ParentChannel | undefined;
   /**
    * Aborted by SIGINT, SIGTERM and SIGHUP. Long-running commands then stop gracefully and return.
    */

@@ -45,18 +45,9 @@ async function sendOnKeepAlive(): Promise<string | undefined> {
 describe("IngressServer", () => {
   it("shedConnections() closes connections after their next response", async () => {
     expect(await sendOnKeepAlive()).toBe("keep-alive");
-    server.shedConnections(1);
-    expect(await sendOnKeepAlive()).toBe("close");
-    server.shedConnections(0);
-    expect(await sendOnKeepAlive()).toBe("keep-alive");
-  });
-
-  it("startDraining() answers on open connections, and accepts no new ones", async () => {
-    await sendOnKeepAlive();
     expect(server.connections).toBe(1);
-    server.startDraining();
+    server.shedConnections();
     expect(await sendOnKeepAlive()).toBe("close");
     await expect.poll(() => server.connections).toBe(0);
-    await expect(sendOnKeepAlive()).rejects.toThrow("ECONNREFUSED");
   });
 });

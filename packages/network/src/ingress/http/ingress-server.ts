@@ -1,7 +1,6 @@
 /**
  * Listens on two ports, for HTTP and HTTPS. Both support HTTP/1.1 and HTTP/2. If a port is in use
- * by another program, the server retries until the port is free. Several processes can accept
- * connections from the same ports (folder `workers`).
+ * by another program, the server retries until the port is free.
  */
 import { once } from "node:events";
 import { createServer as createHttp2Server, type ServerHttp2Session } from "node:http2";
@@ -18,7 +17,6 @@ import { ConnectionListener, type ServerTls } from "@sagong/rpc";
 import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
 import { MessageError } from "../http1/message/message-error.js";
 import type { Entry } from "../routes/route.js";
-import { ActiveConnections } from "./active-connections.js";
 import { ClientConnection, HEADER_BYTES, IDLE_MS } from "./client-connection.js";
 import type { Exchange } from "./exchange.js";
 import { Http2Exchange } from "./http2-exchange.js";
@@ -63,7 +61,7 @@ export class IngressServer {
   readonly #retries = new Set<Timer>();
   readonly #open: Partial<Record<Entry, number>> = {};
   readonly #openPorts = new Set<OpenPort>();
-  readonly #active = new ActiveConnections();
+  #isShedding = false;
   #isClosing = false;
 
   constructor(
@@ -105,11 +103,10 @@ export class IngressServer {
         tls: options.tls,
         http1: {
           onConnection: (socket) => {
-            const seen = { interval: 0 };
             const connection = new ClientConnection(socket, {
               ...connectionOptions,
               onRequest: (exchange) => {
-                if (this.#active.recordRequest(seen)) connection.shutdown();
+                if (this.#isShedding) connection.shutdown();
                 this.#handle(exchange);
               },
             });
@@ -156,38 +153,12 @@ export class IngressServer {
     return this.#listener.connections;
   }
 
-  /** Number of HTTP/1.1 connections with requests between the last two calls of `shedConnections`. */
-  get activeConnections(): number {
-    return this.#active.count;
-  }
-
-  /** Accepts connections from a port, which may belong to another process. */
-  acceptFromPort(port: OpenPort): void {
-    const { entry, host, isExtra, server } = port;
-    this.#listener.adopt(server, entry === "https" ? "tls" : "plain");
-    this.#openPorts.add(port);
-    if (isExtra || host !== this.#options.hosts.at(-1)) return;
-    this.#open[entry] = portOf(server);
-    this.#options.onListening({ ...this.#open });
-  }
-
   /**
-   * Asks a share of the active clients to reconnect after their next response. No request is lost.
-   * `share` is a fraction from 0 to 1. HTTP/2 connections stay, because some clients cannot
-   * continue on a new connection.
+   * Asks clients to reconnect after their next response. No request is lost. HTTP/2 connections
+   * stay, because some clients cannot continue on a new connection.
    */
-  shedConnections(share: number): void {
-    this.#active.beginInterval(share);
-  }
-
-  /**
-   * Stops accepting connections. Open connections close when idle, or after their next HTTP/1.1
-   * response.
-   */
-  startDraining(): void {
-    this.#listener.pause();
-    this.#openPorts.clear();
-    this.shedConnections(1);
+  shedConnections(): void {
+    this.#isShedding = true;
   }
 
   /** Closes the server. Running requests have `graceMs` to finish. */
@@ -208,7 +179,7 @@ export class IngressServer {
       server.listen({ host, port, ipv6Only: isExtra && host === "::" });
       await once(server, "listening");
       if (this.#isClosing) return void server.close();
-      this.acceptFromPort({ entry, host, isExtra, server });
+      this.#acceptFromPort({ entry, host, isExtra, server });
       this.#logger.info("listening for requests", { entry, host, port: portOf(server) });
     } catch (error) {
       this.#logger.warn("cannot listen on the port: retrying every 5 s", {
@@ -224,6 +195,15 @@ export class IngressServer {
       });
       this.#retries.add(retry);
     }
+  }
+
+  #acceptFromPort(port: OpenPort): void {
+    const { entry, host, isExtra, server } = port;
+    this.#listener.adopt(server, entry === "https" ? "tls" : "plain");
+    this.#openPorts.add(port);
+    if (isExtra || host !== this.#options.hosts.at(-1)) return;
+    this.#open[entry] = portOf(server);
+    this.#options.onListening({ ...this.#open });
   }
 
   #handle(exchange: Exchange): void {
