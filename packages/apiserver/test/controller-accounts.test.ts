@@ -1,10 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CONFIG_MAPS, DEPLOYMENTS, PODS, SECRETS } from "@sagong/api";
+import { text as readText } from "node:stream/consumers";
+import { CONFIG_MAPS, DEPLOYMENTS, NAMESPACES, NODES, PODS, SECRETS } from "@sagong/api";
 import { controllerUser } from "@sagong/api/access";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { createGrpcObjectClient, type GrpcObjectClient } from "@sagong/client/grpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RunningApiServer, startApiServer } from "../src/server/start-api-server.js";
@@ -82,5 +84,25 @@ describe("the controller manager at the object service", () => {
     await expect(manager.create(CONFIG_MAPS, MAP)).rejects.toMatchObject(who);
     await expect(as("kube-dns").list(PODS)).rejects.toMatchObject(who);
     await expect(manager.actingFor("kubernetes-admin").list(PODS)).rejects.toMatchObject(who);
+  });
+
+  it("has its requests and watch events in the metrics, without names that it invents", async () => {
+    await manager.list(NODES);
+    await expect(as("node-controller").get(NODES, { name: "a" })).rejects.toThrow("not found");
+    await expect(manager.list({ ...NODES, resource: "invented" })).rejects.toThrow(
+      "could not find",
+    );
+    for await (const event of manager.watch(NAMESPACES)) if (event.type === "ADDED") break;
+    const rest = new RestConnection(loadKubeconfig({ path: join(dir, "kubeconfig") }));
+    const text = await readText(await rest.stream({ method: "GET", path: "/metrics" }));
+    rest.close();
+    const requests = (code: number, verb: string) =>
+      `sagong_component_requests_total{client="controller-manager",code="${code}",group="",resource="nodes",subresource="",verb="${verb}"} 1\n`;
+    expect(text).toContain(requests(200, "list"));
+    expect(text).toContain(requests(404, "get"));
+    expect(text).toMatch(
+      /^sagong_component_watch_events_total\{client="controller-manager",group="",resource="namespaces"\} [1-9]/m,
+    );
+    expect(text).not.toContain("invented");
   });
 });

@@ -55,6 +55,7 @@ import {
   type ServiceImplementation,
 } from "@sagong/rpc";
 import type { Turns } from "../limits/turns.js";
+import type { ComponentMetrics } from "./component-metrics.js";
 import { EventEncodings } from "./event-encodings.js";
 import { splitListResponse } from "./list-parts.js";
 import {
@@ -79,6 +80,7 @@ export interface ObjectServiceOptions {
   readonly clientFor: (user: User, metadata: Metadata) => ObjectClient | Promise<ObjectClient>;
   /** The size of a stored object. Undefined if finding the size would require a read. */
   readonly storedBytesOf?: (resource: Resource, key: ObjectKey) => number | undefined;
+  readonly metrics?: ComponentMetrics;
 }
 
 /**
@@ -165,7 +167,13 @@ class ObjectServer {
   }
 
   #clientOf(call: ServerCall): ObjectClient | Promise<ObjectClient> {
-    return this.#options.clientFor(userOfCall(call), call.metadata);
+    const { clientFor, metrics } = this.#options;
+    const sender = userOfCall(call);
+    const client = clientFor(sender, call.metadata);
+    if (!metrics) return client;
+    return client instanceof Promise
+      ? client.then((acting) => metrics.counted(acting, sender))
+      : metrics.counted(client, sender);
   }
 
   #countCallOrReject(isUrgent = false): void {
@@ -224,7 +232,7 @@ class ObjectServer {
 
   watch(request: WatchObjectsRequest, call: ServerCall): AsyncIterable<WatchObjectsBatch> {
     try {
-      userOfCall(call);
+      const sender = userOfCall(call);
       const resource = resourceOf(request.resource);
       const { namespace } = request;
       if (this.#watches >= MAX_WATCHES) throw tooManyRequestsError();
@@ -244,6 +252,7 @@ class ObjectServer {
         signal: call.signal,
         keepsObjects: request.keepsObjects,
         encode: this.#encodings.encode,
+        sent: this.#options.metrics?.eventCounter(sender, resource),
         onEnd: () => this.#watches--,
         refusal: (error) => this.#toRpcError(error),
       });

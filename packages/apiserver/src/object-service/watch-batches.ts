@@ -5,6 +5,7 @@
  */
 import type { KubeObject, WatchEvent } from "@sagong/api";
 import { ObjectEvent, ObjectEventType, WatchObjectsBatch } from "@sagong/api/gen/grpc/object";
+import type { Counter } from "@sagong/base";
 import { toNameBytes, toObjectBytes } from "@sagong/client/grpc";
 import type { RpcError } from "@sagong/rpc";
 
@@ -20,6 +21,8 @@ export interface WatchBatchesOptions {
   readonly keepsObjects?: boolean;
   /** Encodes an object. Default: each watch encodes it again. */
   readonly encode?: (object: KubeObject) => Uint8Array;
+  /** Counts the events that were sent. */
+  readonly sent?: Counter | undefined;
   /** Called once after the back end's watch has ended. */
   readonly onEnd: () => void;
   /** Converts an error of the back end for the client. */
@@ -91,6 +94,7 @@ export class WatchBatches implements AsyncIterableIterator<WatchObjectsBatch> {
     const events = this.#events;
     this.#events = [];
     this.#bytes = 0;
+    this.#options.sent?.increment(events.length);
     this.#wakePump();
     return WatchObjectsBatch.create({ events });
   }

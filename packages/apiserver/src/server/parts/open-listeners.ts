@@ -2,6 +2,7 @@
 import { hostAndPort } from "@sagong/base";
 import { followRevocations, readSharedKeys } from "@sagong/client/pki";
 import type { EtcdClient } from "@sagong/kv/client";
+import { ComponentMetrics } from "../../object-service/component-metrics.js";
 import { ApiServer } from "../api-server.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
 import type { KeySharing } from "../join-control-plane.js";
@@ -68,6 +69,7 @@ export async function openListeners(
     {
       clientFor: (sender, metadata) => clients.clientOf(sender, metadata),
       storedBytesOf: (resource, key) => dependencies.registry.storedBytesOf(resource, key),
+      metrics: new ComponentMetrics(dependencies.metrics, dependencies.registry.catalogue),
     },
     options,
     {
