@@ -63,11 +63,11 @@ export async function startSagong({ node, checkout = root }, folder) {
 }
 
 /**
- * @param {{ binary: string, etcd: string }} programs
+ * @param {{ binary: string, etcd: string, flags?: readonly string[] }} programs
  * @param {string} folder
- * @returns {Promise<Target>}
+ * @returns {Promise<Target & { stores: readonly string[] }>} `stores`: the client URLs of etcd
  */
-export async function startKubeApiServer({ binary, etcd }, folder) {
+export async function startKubeApiServer({ binary, etcd, flags = [] }, folder) {
   const store = new Cluster("etcd", {
     folder,
     etcd,
@@ -83,7 +83,7 @@ export async function startKubeApiServer({ binary, etcd }, folder) {
   try {
     store.start();
     await store.ready();
-    await server.start({ binary, endpoints: store.endpoints });
+    await server.start({ binary, endpoints: store.endpoints, flags });
   } catch (error) {
     await stop();
     throw error;
@@ -91,5 +91,6 @@ export async function startKubeApiServer({ binary, etcd }, folder) {
   const processes = new Map([["kube-apiserver", server.pid]]);
   for (const [at, { child }] of store.members.entries())
     processes.set(`etcd-${at + 1}`, child?.pid ?? 0);
-  return { url: server.url, tls: server.options, headers: server.headers, processes, stop };
+  const { url, options: tls, headers } = server;
+  return { url, tls, headers, processes, stores: store.endpoints, stop };
 }

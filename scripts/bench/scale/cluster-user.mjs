@@ -39,11 +39,11 @@ export class ClusterUser {
     return this.#deployments.list().reduce((sum, one) => sum + (one.status?.readyReplicas ?? 0), 0);
   }
 
-  /** Rejects unless the cluster has this number of nodes. @param {number} nodes */
-  async synced(nodes) {
+  /** Resolves when this number of nodes accept pods. @param {number} nodes */
+  async waitForNodes(nodes) {
     await Promise.all([this.#deployments.synced(), this.#nodes.synced()]);
-    const { length } = this.#nodes.list();
-    if (length !== nodes) throw new Error(`the cluster has ${length} nodes: expected ${nodes}`);
+    while (this.#nodes.list().filter(({ spec }) => !spec?.taints?.length).length < nodes)
+      await sleep(POLL_MS, undefined, { ref: false });
   }
 
   /** Resolves when all pods are ready. @param {readonly App[]} apps */

@@ -1,77 +1,86 @@
 // @ts-check
-/** A running `sagong start`, with the CPU time and memory of its processes. Linux only. */
-import { spawn } from "node:child_process";
+/** A running control plane and its simulated nodes, with their counters and memory. Linux only. */
+import { fork } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { root } from "../../lib/prepare.mjs";
-import { childrenOf, componentOf, ignoreGone } from "../../verify/soak/measure.mjs";
+import * as http from "node:http";
+import * as https from "node:https";
+import { text as readText } from "node:stream/consumers";
+import { loadKubeconfig } from "@sagong/client/rest";
+import { ignoreGone } from "../../verify/soak/measure.mjs";
 import { cpuMicros } from "../shared/clusters.mjs";
+import { countWakeUps } from "../shared/threads.mjs";
+import { countsOfMetrics, NODES } from "./counts.mjs";
 
-/** @typedef {{ node: string, nodes: number, portOffset: number }} ClusterOptions */
-
-const READY = "The cluster is ready";
-/** The largest quota that etcd recommends. The history of 150,000 new pods exceeds the default. */
-const QUOTA_BYTES = 8 * 1024 ** 3;
+/**
+ * @typedef {object} Plane
+ * @property {string} kubeconfig of the administrator
+ * @property {string} nodesKubeconfig
+ * @property {readonly string[]} stores the client URLs of the store's members
+ * @property {readonly { name: string, url: string }[]} components that count their own requests
+ * @property {() => { name: string, pid: number }[]} processes
+ * @property {() => Promise<number>} countLostLeases
+ * @property {() => Promise<void>} stop
+ */
 
 export class MeasuredCluster {
-  #child;
-  #exited;
-  #dataDir;
-  /** The last sample of each process, also of those that have exited. @type {Map<number, { name: string, seconds: number }>} */
-  #cpu = new Map();
+  #plane;
+  /** @type {{ child: import("node:child_process").ChildProcess, exited: Promise<unknown> } | undefined} */
+  #nodes;
+  /** The last sample of each process, also of those that have exited. @type {Map<number, { name: string } & ReturnType<typeof sampleProcess>>} */
+  #samples = new Map();
 
-  /** @param {string} dataDir @param {ClusterOptions} options */
-  constructor(dataDir, { node, nodes, portOffset }) {
-    this.#dataDir = dataDir;
-    const flags = [`--data-dir=${dataDir}`, `--port-offset=${portOffset}`, "--nodes=0"];
-    const words = ["start", ...flags, `--simulated-nodes=${nodes}`];
-    this.#child = spawn(node, [`${root}packages/cli/bin/sagong.mjs`, ...words], {
-      stdio: ["ignore", "pipe", "inherit"],
-      env: { ...process.env, ETCD_QUOTA_BACKEND_BYTES: String(QUOTA_BYTES) },
-    });
-    this.#exited = once(this.#child, "exit");
+  /** @param {Plane} plane */
+  constructor(plane) {
+    this.#plane = plane;
   }
 
-  /** Resolves when the cluster is ready and its nodes are registered. */
-  async ready() {
-    const { stdout } = this.#child;
-    let said = "";
-    for await (const chunk of stdout.iterator({ destroyOnReturn: false })) {
-      said += String(chunk);
-      if (said.includes(READY)) break;
-    }
-    stdout.resume();
-    if (!said.includes(READY)) throw new Error(`sagong start did not become ready:\n${said}`);
+  /** Resolves when the nodes are registered. @param {{ node: string, nodes: number }} options */
+  async startNodes({ node, nodes }) {
+    const words = [this.#plane.nodesKubeconfig, String(nodes)];
+    const child = fork(new URL("nodes-process.mjs", import.meta.url), words, { execPath: node });
+    this.#nodes = { child, exited: once(child, "exit") };
+    await this.#nextMessageOfNodes();
   }
 
   /** Number of processes that replaced one with the same name. */
   get restarts() {
-    return this.#cpu.size - new Set([...this.#cpu.values()].map(({ name }) => name)).size;
+    return this.#samples.size - new Set([...this.#samples.values()].map(({ name }) => name)).size;
   }
 
-  /** A leader that has lost its lease reads all objects again, and does no work meanwhile. */
-  async countLostLeases() {
-    let lost = 0;
-    for (const name of ["controller-manager", "scheduler"]) {
-      const log = await readFile(`${this.#dataDir}/log/${name}.log`, "utf8");
-      lost += [...log.matchAll(/became leader/g)].length - 1;
-    }
-    return lost;
-  }
-
-  /** The CPU time since the start, by process. */
-  cpuSeconds() {
+  /** The kernel's counters since the start, by process. */
+  processCounts() {
     for (const { pid, name } of this.#processes()) {
       try {
-        this.#cpu.set(pid, { name, seconds: cpuMicros(pid) / 1e6 });
+        this.#samples.set(pid, { name, ...sampleProcess(pid) });
       } catch (error) {
         ignoreGone(error);
       }
     }
-    /** @type {Record<string, number>} */
-    const sums = {};
-    for (const { name, seconds } of this.#cpu.values()) sums[name] = (sums[name] ?? 0) + seconds;
-    return sums;
+    const sumBy = (/** @type {keyof ReturnType<typeof sampleProcess>} */ field) => {
+      /** @type {Record<string, number>} */
+      const sums = {};
+      for (const one of this.#samples.values()) sums[one.name] = (sums[one.name] ?? 0) + one[field];
+      return sums;
+    };
+    return { cpuMs: sumBy("cpuMs"), wakeUps: sumBy("wakeUps"), diskBytes: sumBy("diskBytes") };
+  }
+
+  /** The counters of the components' metrics since the start. */
+  async metricCounts() {
+    const { kubeconfig, stores, components } = this.#plane;
+    const { server, certData: cert, keyData: key } = loadKubeconfig({ path: kubeconfig });
+    const scrape = (/** @type {string} */ url) => fetchText(`${url}/metrics`, { cert, key });
+    this.#nodes?.child.send("metrics");
+    const [apiServer, members, nodes, clients] = await Promise.all([
+      scrape(server),
+      Promise.all(stores.map(scrape)),
+      this.#nextMessageOfNodes(),
+      Promise.all(components.map(async ({ name, url }) => [name, await scrape(url)])),
+    ]);
+    const byClient = { ...Object.fromEntries(clients), [NODES]: nodes };
+    return countsOfMetrics({ apiServer, members, byClient });
   }
 
   /**
@@ -88,15 +97,47 @@ export class MeasuredCluster {
   }
 
   async stop() {
-    this.#child.kill("SIGTERM");
-    await this.#exited;
+    this.#nodes?.child.kill("SIGTERM");
+    await this.#nodes?.exited;
+    await this.#plane.stop();
+  }
+
+  async #nextMessageOfNodes() {
+    if (!this.#nodes) return "";
+    const { child, exited } = this.#nodes;
+    const failure = exited.then(() => Promise.reject(new Error("the simulated nodes have exited")));
+    const [message] = await Promise.race([once(child, "message"), failure]);
+    return String(message);
   }
 
   #processes() {
-    const { pid: own = 0 } = this.#child;
-    return [own, ...childrenOf(own)].flatMap((pid) => {
-      const name = componentOf(pid);
-      return name === undefined ? [] : [{ pid, name }];
-    });
+    const pid = this.#nodes?.child.pid;
+    return [...this.#plane.processes(), ...(pid === undefined ? [] : [{ pid, name: NODES }])];
   }
+}
+
+/** @param {number} pid */
+function sampleProcess(pid) {
+  const io = readFileSync(`/proc/${pid}/io`, "utf8");
+  return {
+    cpuMs: cpuMicros(pid) / 1_000,
+    wakeUps: countWakeUps(pid),
+    diskBytes: Number(/^write_bytes: (\d+)/m.exec(io)?.[1]),
+  };
+}
+
+/**
+ * The server's certificate is not checked: the original's components sign their own.
+ * @param {string} url on loopback
+ * @param {{ cert: string | undefined, key: string | undefined }} pair
+ */
+async function fetchText(url, pair) {
+  const options = { ...pair, rejectUnauthorized: false, agent: false };
+  const [response] = await once(
+    (url.startsWith("https") ? https : http).get(url, options),
+    "response",
+  );
+  const text = await readText(response);
+  if (response.statusCode !== 200) throw new Error(`GET ${url}: ${response.statusCode} ${text}`);
+  return text;
 }

@@ -8,34 +8,45 @@ import { quantile } from "../shared/statistics.mjs";
 
 /** @typedef {{ count: number, failed: number, p50Ms: number, p99Ms: number, maxMs: number }} Writes */
 
-const INTERVAL_MS = 50;
 const OBJECTS = 100;
 const keyOf = (/** @type {number} */ i) => ({ namespace: "default", name: `probe-${i % OBJECTS}` });
 
 export class WriteProber {
   #client;
+  /** @type {Promise<{ ms: number, isFailed: boolean }>[]} */
+  #writes = [];
+  /** @type {NodeJS.Timeout | undefined} */
+  #timer;
 
   /** @param {import("@sagong/client").ObjectClient} client with a connection of its own */
   constructor(client) {
     this.#client = client;
   }
 
-  async createObjects() {
+  /** Writes from now on, until `stop()`. @param {number} perSecond */
+  async start(perSecond) {
+    if (perSecond === 0) return;
     for (let i = 0; i < OBJECTS; i++)
       await this.#client.create(CONFIG_MAPS, { metadata: keyOf(i) });
+    const writes = this.#writes;
+    this.#timer = setInterval(() => writes.push(this.#write(writes.length)), 1_000 / perSecond);
+  }
+
+  async stop() {
+    clearInterval(this.#timer);
+    await Promise.all(this.#writes);
   }
 
   /**
-   * Writes until `work` has ended.
+   * Reports on the writes that begin before `work` has ended.
    * @param {Promise<unknown>} work
-   * @returns {Promise<Writes>}
+   * @returns {Promise<Writes | undefined>} undefined without writes
    */
   async during(work) {
-    /** @type {Promise<{ ms: number, isFailed: boolean }>[]} */
-    const writes = [];
-    const timer = setInterval(() => writes.push(this.#write(writes.length)), INTERVAL_MS);
-    await work.finally(() => clearInterval(timer));
-    const results = await Promise.all(writes);
+    const first = this.#writes.length;
+    await work;
+    const results = await Promise.all(this.#writes.slice(first));
+    if (results.length === 0) return undefined;
     const times = results.map(({ ms }) => Math.round(ms * 10) / 10);
     return {
       count: results.length,

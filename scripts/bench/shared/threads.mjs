@@ -1,6 +1,7 @@
 // @ts-check
-/** The CPU time of single threads. The busiest thread limits a load on a machine with more cores. */
-import { readdirSync, readFileSync } from "node:fs";
+/** The CPU time and wake-ups of single threads. The busiest thread limits a load on a machine with more cores. */
+import { readdirSync } from "node:fs";
+import { read } from "../../verify/soak/measure.mjs";
 
 /**
  * Starts a measurement of these processes.
@@ -14,16 +15,22 @@ export function watchBusiestThread(pids) {
     Math.max(...pids.flatMap(threadMicros).map(([id, micros]) => micros - (before.get(id) ?? 0)));
 }
 
+/** How often the process's threads have gone to sleep, and so have woken up. @param {number} pid */
+export function countWakeUps(pid) {
+  return readThreads(pid, "status")
+    .map(([, text]) => Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(text)?.[1]))
+    .reduce((sum, count) => sum + count, 0);
+}
+
 /** @param {number} pid @returns {[thread: string, micros: number][]} */
 function threadMicros(pid) {
-  return readdirSync(`/proc/${pid}/task`).map((id) => {
-    try {
-      const nanos = Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8"), 10);
-      return [id, nanos / 1_000];
-    } catch (error) {
-      const { code } = /** @type {NodeJS.ErrnoException} */ (error);
-      if (code === "ENOENT" || code === "ESRCH") return [id, 0]; // The thread has just ended.
-      throw error;
-    }
+  return readThreads(pid, "schedstat").map(([id, text]) => [id, Number.parseInt(text, 10) / 1_000]);
+}
+
+/** @param {number} pid @param {string} file @returns {[thread: string, text: string][]} */
+function readThreads(pid, file) {
+  return readdirSync(`/proc/${pid}/task`).flatMap((id) => {
+    const text = read(`/proc/${pid}/task/${id}/${file}`);
+    return text === undefined ? [] : [[id, text]]; // The thread has just ended.
   });
 }

@@ -1,6 +1,6 @@
 // @ts-check
 /** The sections and charts of the docs that show figures. The release record is their only source. Pure. */
-import { reportOf as scaleReport } from "../../bench/scale/report.mjs";
+import { comparisonOf, reportOf as scaleReport } from "../../bench/scale/report.mjs";
 import { chartSvg } from "../../bench/store/chart.mjs";
 import { findAttempt } from "../../verify/release/record.mjs";
 import * as text from "./figures.mjs";
@@ -42,6 +42,7 @@ const SECTIONS = {
   limits: [["bench-limits"], text.limitsResults],
   "size-summary": [["bench-size"], text.sizeSummary],
   memory: [["bench-memory"], text.memoryTable],
+  plane: [["bench-plane"], comparisonOf],
   scale: [["bench-scale"], scaleReport],
 };
 

@@ -200,6 +200,15 @@ export const STEPS = [
     ),
     name: "bench-memory",
   },
+  {
+    ...benchmark(
+      'scale --nodes 500 --pods 15000 --rest 300 --idle 60 --original .tools --etcd "$ETCD"',
+      40,
+      "the whole control plane beside the original",
+    ),
+    name: "bench-plane",
+    tools: [NODE, "kube-apiserver", "kube-controller-manager", "kube-scheduler"],
+  },
   benchmark("scale --limit 7200", 50, "a cluster of Kubernetes' largest size"),
 ];
 
