@@ -1,6 +1,7 @@
 // @ts-check
 /** `npm run bench -- scale`: a cluster of `sagong start` with many nodes and pods, alone or beside the original. */
 import { existsSync, writeFileSync } from "node:fs";
+import { bundleProgram } from "../build/bundled-program.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 import { programIn } from "./scale/program-in.mjs";
@@ -20,7 +21,7 @@ The exit code is 1 if a write to this build fails.
   --etcd FILE      etcd for --original (default: the one on the PATH)
   --writes N       writes per second whose latency is measured; 0 gives clearer counts (default 20)
   --idle N         seconds of each of the three idle phases (default 30)
-  --rest N         seconds between the start and the first idle phase (default 20)
+  --rest N         seconds between the start and the first idle phase (default 90)
   --settle N       seconds after each busy phase that still count for it (default 10)
   --limit N        seconds after which a phase fails (default 3600)
   --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
@@ -37,7 +38,8 @@ const { flags } = readCommandLine(HELP, {
   original: { type: "string" },
   etcd: { type: "string", default: "etcd" },
   writes: { type: "whole", default: 20, min: 0 },
-  rest: { type: "whole", default: 20, min: 0 },
+  // A store member writes its ballast a minute after its start.
+  rest: { type: "whole", default: 90, min: 0 },
   settle: { type: "whole", default: 10, min: 0 },
   limit: { type: "whole", default: 3_600 },
   node: { type: "string", default: process.execPath },
@@ -55,6 +57,8 @@ for (const name of ["kube-apiserver", "kube-controller-manager", "kube-scheduler
   if (flags.original !== undefined && !existsSync(`${flags.original}/${name}`))
     exitWithUsageError(`--original=${flags.original}: expected a folder with ${name}`);
 prepare();
+// Users run the bundle, which needs less memory than the build.
+await bundleProgram();
 // Imported after the build, which creates the modules that they need.
 const { runPhases } = await import("./scale/run-phases.mjs");
 const { comparisonOf, countsOf, reportOf } = await import("./scale/report.mjs");
