@@ -4,13 +4,16 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import { MAX_SELECTOR_CHARACTERS, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import {
   fieldTerms,
+  NAME_FIELD,
   NAMESPACE_FIELD,
   parseFieldSelectorWith,
   parseLabelRequirements,
   parseLabelSelector,
+  requiredValueOf,
 } from "@sagong/api/selectors";
 import { CachedObject } from "../storage/cached-object.js";
 import type { Field } from "../storage/object-packer.js";
+import type { WatchedValue } from "../storage/watch-broadcaster.js";
 
 /** Whether an object is selected. A cached object is not decoded for this. */
 export type SelectionPredicate = (object: CachedObject | KubeObject) => boolean;
@@ -36,6 +39,19 @@ export function selectionPredicate(
     (namespace === undefined || readField(object, NAMESPACE_FIELD) === namespace) &&
     labels(object instanceof CachedObject ? object.labels : object.metadata.labels) &&
     fields(object);
+}
+
+/** The one name or node that the selection requires, if any. */
+export function findWatchedValue(
+  resource: KindDefinition,
+  { fieldSelector = "" }: ListSelection,
+): WatchedValue | undefined {
+  const nodeFields = resource.selectableFields.filter(({ name }) => name === "spec.nodeName");
+  for (const field of [NAME_FIELD, ...nodeFields]) {
+    const value = requiredValueOf(fieldSelector, field.name);
+    if (value !== undefined) return { field, value };
+  }
+  return undefined;
 }
 
 function readField(object: CachedObject | KubeObject, field: Field): string {

@@ -21,10 +21,11 @@ import { CachedObject } from "../storage/cached-object.js";
 import { resourcePrefix } from "../storage/key-path.js";
 import { Memo } from "../storage/memo.js";
 import { fromStored, type ServedForm } from "../storage/stored-form.js";
-import { WatchStoppedError } from "../storage/watch-broadcaster.js";
 import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
 import type { CacheChange } from "../storage/watch-window.js";
+import { WatchStoppedError } from "../storage/watcher-group.js";
 import {
+  findWatchedValue,
   type ListSelection,
   selectionCacheKey,
   type SelectionPredicate,
@@ -163,11 +164,12 @@ async function startCacheWatch(
   // that resumes from a version does not wait for the cache.
   if (resourceVersion === "") await cache.waitForVersion(await currentVersion(), REACH_LIMIT_MS);
   else if (sendInitialEvents) await cache.waitForVersion(version, REACH_LIMIT_MS);
-  if (sendInitialEvents) return cache.watch(undefined, { prefix });
-  if (version > 0) return cache.watch(version);
+  const watched = findWatchedValue(resource, query);
+  if (sendInitialEvents) return cache.watch(undefined, { prefix }, watched);
+  if (version > 0) return cache.watch(version, undefined, watched);
   return sendInitialEvents === undefined
-    ? cache.watch(undefined, { prefix })
-    : cache.watchFromNow();
+    ? cache.watch(undefined, { prefix }, watched)
+    : cache.watchFromNow(watched);
 }
 
 function eventOf(

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { CachedObject } from "./cached-object.js";
-import { WatchBroadcaster, WatchStoppedError } from "./watch-broadcaster.js";
+import type { Field } from "./object-packer.js";
+import { WatchBroadcaster } from "./watch-broadcaster.js";
+import { WatchStoppedError } from "./watcher-group.js";
 
 function makeBroadcaster() {
   let version = 0;
@@ -36,6 +38,26 @@ describe("WatchBroadcaster", () => {
     const { changes } = await broadcaster.take(one);
     expect(versions(changes)).toEqual([1, 2, 3, 4]);
     expect((await broadcaster.take(other)).changes).toBe(changes);
+  });
+
+  it("record() reaches only the watchers of the value that an object has or had", () => {
+    const { broadcaster } = makeBroadcaster();
+    const field: Field = { name: "node", read: ({ metadata }) => metadata.labels?.["node"] ?? "" };
+    const podOn = (node: string, version: number) =>
+      new CachedObject({ object: { metadata: { labels: { node } } }, version });
+    const watchers = ["a", "b", "c", "c"].map((value) =>
+      broadcaster.watchFromNow({ field, value }),
+    );
+    const [first, second, third] = [podOn("a", 1), podOn("c", 2), podOn("c", 3)];
+    broadcaster.record({ version: 1, before: undefined, now: first, deleted: false });
+    broadcaster.record({ version: 2, before: first, now: second, deleted: false });
+    for (const watcher of watchers.slice(3)) broadcaster.stop(watcher, new Error("done"));
+    broadcaster.record({ version: 3, before: second, now: third, deleted: true });
+    const received = watchers.map(({ batches }) => versions(batches.flat()));
+    expect(received).toEqual([[1, 2], [], [2, 3], [2]]);
+    const expired = new Error("expired");
+    broadcaster.restart(3, expired);
+    expect(watchers.filter(({ stopped }) => stopped === expired)).toHaveLength(3);
   });
 
   it("a returned batch does not grow, and no change is delivered twice", async () => {

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryStorage } from "./memory-storage.js";
 import type { ListRequest, Storage, StorageEntry, StorageWatch, StoredList } from "./storage.js";
-import { WatchStoppedError } from "./watch-broadcaster.js";
+import { WatchStoppedError } from "./watcher-group.js";
 import { EncodingCache } from "./encoding-cache.js";
 import { type CacheWatch, WatchCache } from "./watch-cache.js";
 

@@ -14,13 +14,9 @@ import { ObjectPacker, type PackingOptions } from "./object-packer.js";
 import { SingleFlight } from "./single-flight.js";
 import { SortedKeys } from "./sorted-keys.js";
 import type { Storage, StorageEntry, StorageWatch } from "./storage.js";
-import {
-  type ChangeWatcher,
-  type ChangeBatch,
-  WatchBroadcaster,
-  WatchStoppedError,
-} from "./watch-broadcaster.js";
+import { type ChangeBatch, WatchBroadcaster, type WatchedValue } from "./watch-broadcaster.js";
 import type { CacheChange } from "./watch-window.js";
+import { type ChangeWatcher, WatchStoppedError } from "./watcher-group.js";
 
 export interface CacheWatch {
   /** Objects at the start of the watch, if requested. The reader removes them, which frees them. */
@@ -228,16 +224,21 @@ export class WatchCache {
    * watch starts now, and `initial` holds the current objects in `range`. Rejects with `ApiError`
    * Expired.
    */
-  async watch(version: number | undefined, range?: CacheRange): Promise<CacheWatch> {
+  async watch(
+    version: number | undefined,
+    range?: CacheRange,
+    watched?: WatchedValue,
+  ): Promise<CacheWatch> {
     await this.#waitUntilReady();
-    if (version !== undefined) return this.#createWatch(this.#broadcaster.watchAfter(version));
-    return this.#createWatch(this.#broadcaster.watchFromNow(), this.#range(range));
+    if (version !== undefined)
+      return this.#createWatch(this.#broadcaster.watchAfter(version, watched));
+    return this.#createWatch(this.#broadcaster.watchFromNow(watched), this.#range(range));
   }
 
   /** Watches changes from now on, without initial objects. */
-  async watchFromNow(): Promise<CacheWatch> {
+  async watchFromNow(watched?: WatchedValue): Promise<CacheWatch> {
     await this.#waitUntilReady();
-    return this.#createWatch(this.#broadcaster.watchFromNow());
+    return this.#createWatch(this.#broadcaster.watchFromNow(watched));
   }
 
   #createWatch(watcher: ChangeWatcher, initial: CachedObject[] = []): CacheWatch {
