@@ -378,7 +378,7 @@ class ObjectServer {
   ): Promise<WriteObjectAnswer> {
     try {
       const client = await this.#clientOf(call);
-      await this.#pauseBatched();
+      await (write && isLeaseWrite(write.value) ? this.#pause() : this.#pauseBatched());
       if (call.signal.aborted) throw callEndedError();
       const { bytes, run } = this.#prepare(write, client, call);
       await window.enter(index, bytes);

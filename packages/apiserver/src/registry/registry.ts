@@ -113,6 +113,8 @@ export interface RequestTarget {
 
 /** Maximum memory for encoded objects of all kinds. */
 const FORMS_LIMIT_BYTES = 64 * 1024 * 1024;
+/** Each node's lease is small, and would be unpacked and packed again every ten seconds. */
+const MAX_DECODED: ReadonlyMap<string, number> = new Map([["leases", 20_000]]);
 
 export class Registry {
   readonly catalogue: ResourceCatalogue;
@@ -259,7 +261,7 @@ export class Registry {
       clock,
       logger,
       forms: this.#encodings,
-      maxDecoded: this.#dependencies.maxDecoded,
+      maxDecoded: this.#dependencies.maxDecoded ?? MAX_DECODED.get(kind.storage.folder),
       fields: this.resources.flatMap((one) =>
         !isReview(one) && cacheKeyOf(one) === cacheKeyOf(kind) ? one.selectableFields : [],
       ),

@@ -56,8 +56,8 @@ export class TransactionBatcher<Operation, Answer extends BatchResponse> {
   run(transaction: BatchableTransaction<Operation>): Promise<Answer> {
     return new Promise((resolve) => {
       this.#waiting.push({ transaction, resolve });
-      // Waits for other transactions that are started at the same moment.
-      if (this.#waiting.length === 1) queueMicrotask(() => this.#flush());
+      // The writes of a batch start one after the other, in the same turn of the event loop.
+      if (this.#waiting.length === 1) setImmediate(() => this.#flush());
     });
   }
 

@@ -110,6 +110,7 @@ const PATCH_KINDS: Readonly<Record<PatchOptions["type"], number>> = {
 export class GrpcObjectClient implements ObjectClient {
   readonly #channel: Channel;
   readonly #writes: WriteBatches;
+  readonly #heartbeats: WriteBatches;
   readonly #clock: Clock;
   readonly #endpoint: string;
   /** Names the impersonated user; empty without impersonation. */
@@ -126,6 +127,7 @@ export class GrpcObjectClient implements ObjectClient {
     this.#channel = channel;
     this.#metadata = metadata;
     this.#writes = new WriteBatches(channel);
+    this.#heartbeats = new WriteBatches(channel);
     this.#endpoint = endpoint;
     this.#clock = clock;
   }
@@ -340,13 +342,14 @@ export class GrpcObjectClient implements ObjectClient {
   }
 
   /**
-   * Writes without a retry. Leases are not batched, because a leader must renew its lease in time
-   * even under load.
+   * Writes without a retry. Leases never wait behind other writes, because they must be renewed in
+   * time even under load. Only the patches of many nodes' leases share a call.
    */
   async #write(resource: Resource, write: Write, options: RequestOptions): Promise<Uint8Array> {
-    const isUrgent = resource.group === LEASES.group;
+    const call = this.#callOptions(options);
     try {
-      return await this.#writes[isUrgent ? "writeNow" : "write"](write, this.#callOptions(options));
+      if (resource.group !== LEASES.group) return await this.#writes.write(write, call);
+      return await this.#heartbeats[write.kind === "patch" ? "write" : "writeNow"](write, call);
     } catch (error) {
       options.signal?.throwIfAborted();
       throw this.#translateError(error);

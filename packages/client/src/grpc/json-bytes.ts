@@ -1,10 +1,11 @@
 /** Encodes objects and patches for the object service as UTF-8 JSON (see object.proto for the reasons). */
 import { badRequest, type KubeObject } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
-import { decodeUtf8, encodeUtf8, errorText } from "@sagong/base";
+import { decodeUtf8, errorText } from "@sagong/base";
 
+/** Uses the buffer pool of Node.js, because a separate ArrayBuffer costs as much as a small object. */
 export function toJsonBytes(value: unknown): Uint8Array {
-  return encodeUtf8(writeJson(value));
+  return Buffer.from(writeJson(value));
 }
 
 /**

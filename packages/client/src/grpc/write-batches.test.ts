@@ -91,6 +91,19 @@ describe("WriteBatches", () => {
     expect(called).toEqual(["create", "write", "write", "write", "write"]);
   });
 
+  it("sends the heartbeats of many nodes in one call of their own", async () => {
+    const client = connect();
+    const keys = ["a", "b", "c"].map((name) => ({ name, namespace }));
+    for (const metadata of keys) await client.create(LEASES, { metadata });
+    called.length = 0;
+    const patch = { spec: { holderIdentity: "node" } };
+    await Promise.all([
+      client.create(CONFIG_MAPS, configMap("other")),
+      ...keys.map((key) => client.patch(LEASES, key, patch, { type: "merge" })),
+    ]);
+    expect(called.toSorted()).toEqual(["create", "write"]);
+  });
+
   it("works with a server that does not support batches", async () => {
     const client = connect(["write"]);
     for (const names of [

@@ -2,9 +2,10 @@ import { CONFIG_MAPS, keyOf, NAMESPACES, SECRETS } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import type { ObjectClient } from "@sagong/client";
+import { WorkQueue } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { settle } from "@sagong/insight/fork";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { GarbageCollector } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -211,4 +212,14 @@ describe("GarbageCollector", () => {
     expect(await settleAndListNames()).toEqual(["b", "c"]);
     expect(adopted).toBe(true);
   });
+});
+
+it("GarbageCollector queues nothing when an object with a living owner changes", async () => {
+  const owned = await createOwnedConfigMap("owned", [await createOwnedConfigMap("owner")]);
+  await settle();
+  const add = vi.spyOn(WorkQueue.prototype, "add");
+  onTestFinished(() => add.mockRestore());
+  await cluster.client.patch(CONFIG_MAPS, keyOf(owned), { data: { a: "b" } }, { type: "merge" });
+  await settle();
+  expect(add).not.toHaveBeenCalled();
 });

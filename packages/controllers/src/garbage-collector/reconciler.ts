@@ -60,10 +60,19 @@ export class GarbageCollector extends QueueController {
   #watchResource(resource: Resource): void {
     this.context.informer(resource).onChange((now, before) => {
       if (!now) return before && this.#forget(before);
-      const { uid, ownerReferences = [], deletionTimestamp } = now.metadata;
       const affected = this.#graph.set({ resource, object: now });
-      if (ownerReferences.length > 0 || deletionTimestamp !== undefined) this.queue.add(uid);
+      if (this.#mayNeedWork(now)) this.queue.add(now.metadata.uid);
       for (const other of affected) this.queue.add(other);
+    });
+  }
+
+  /** An object with living owners needs nothing. The deletion of an owner queues its dependents. */
+  #mayNeedWork({ metadata }: KubeObject): boolean {
+    const { namespace, ownerReferences = [], deletionTimestamp, finalizers } = metadata;
+    if (deletionTimestamp !== undefined) return finalizers !== undefined;
+    return ownerReferences.some(({ uid }) => {
+      const owner = this.#graph.get(uid);
+      return !owner || isElsewhere(owner, namespace) || isForegroundDeleting(owner.object);
     });
   }
 
@@ -137,9 +146,7 @@ export class GarbageCollector extends QueueController {
     const { namespace } = dependent.object.metadata;
     const known = this.#graph.get(owner.uid);
     if (known) {
-      // A namespaced owner can only own objects in its own namespace.
-      const elsewhere = known.resource.namespaced && known.object.metadata.namespace !== namespace;
-      if (elsewhere) {
+      if (isElsewhere(known, namespace)) {
         this.#recordInvalidOwner(owner, dependent);
         return namespace === undefined ? "solid" : "dangling";
       }
@@ -219,6 +226,11 @@ export class GarbageCollector extends QueueController {
  */
 function isMonitored({ resource }: Resource): boolean {
   return resource !== "events";
+}
+
+/** A namespaced owner can only own objects in its own namespace. */
+function isElsewhere({ resource, object }: GraphNode, namespace: string | undefined): boolean {
+  return resource.namespaced && object.metadata.namespace !== namespace;
 }
 
 function blocksAnyOwner({ object }: GraphNode): boolean {

@@ -1,9 +1,9 @@
 import { keyOf, LEASES, NAMESPACES, NODES, PODS } from "@sagong/api";
 import type { Node, Pod, Toleration } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import type { Controller } from "@sagong/client/controller";
+import { type Controller, WorkQueue } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { NodeLifecycleController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -263,4 +263,14 @@ describe("NodeLifecycleController", () => {
       "Unknown",
     ]);
   });
+});
+
+it("NodeLifecycleController queues only the node whose heartbeats are missing", async () => {
+  await advanceTime(10_000, "node-1", "node-2");
+  const add = vi.spyOn(WorkQueue.prototype, "add");
+  onTestFinished(() => add.mockRestore());
+  await advanceTime(30_000, "node-1");
+  expect(add).not.toHaveBeenCalled();
+  await advanceTime(30_000, "node-1");
+  expect(new Set(add.mock.calls.flat())).toEqual(new Set(["node-2"]));
 });

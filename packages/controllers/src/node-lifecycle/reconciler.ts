@@ -15,6 +15,7 @@ import {
   patchIfUnchanged,
   type WorkQueue,
 } from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import {
   EVICTION_RATE_DEFAULTS,
   EvictionRateLimiter,
@@ -51,6 +52,9 @@ export const NODE_LIFECYCLE_DEFAULTS: Required<NodeLifecycleOptions> = {
 const SHORT_MONITOR_MS = 1_000;
 const LEASE_NAMESPACE = "kube-node-lease";
 const EXCLUDED_LABEL = "node.kubernetes.io/exclude-disruption";
+const WITH_TIMEOUT: IndexDefinition<Node> = {
+  keysOf: (node) => (heartbeatTimeoutMs(node) === undefined ? [] : [""]),
+};
 
 export class NodeLifecycleController implements Controller {
   readonly name: string = "nodelifecycle";
@@ -132,7 +136,10 @@ export class NodeLifecycleController implements Controller {
       nowMs,
     );
     this.#logDisruption(wasNoneReady, nowMs);
-    for (const { metadata } of nodes) this.#queue.add(metadata.name);
+    for (const node of nodes) {
+      const plan = this.#plan(node);
+      if (plan.taints || affectsPods(node, plan)) this.#queue.add(node.metadata.name);
+    }
     if (this.#closed) return;
     this.#timer = this.#context.clock.schedule(monitorMs, () => this.#monitor());
     if (!this.#shortTimer) this.#monitorShortTimeouts();
@@ -143,7 +150,7 @@ export class NodeLifecycleController implements Controller {
     const { clock } = this.#context;
     const nowMs = clock.monotonicMs();
     const timed = new Map<string, TimedNode>();
-    for (const node of this.#nodes.list()) {
+    for (const node of this.#nodes.index(WITH_TIMEOUT).get("")) {
       const timeoutMs = heartbeatTimeoutMs(node);
       if (timeoutMs === undefined) continue;
       timed.set(node.metadata.name, { timeoutMs, silentMs: this.#silenceOf(node).silentMs });
@@ -192,19 +199,24 @@ export class NodeLifecycleController implements Controller {
     return { node, silentMs, graceMs: isLate ? timeoutMs : this.#options.graceMs };
   }
 
-  async #check(name: string): Promise<void> {
-    const node = this.#nodes.get(name);
-    if (!node) return;
-    const plan = planNode({
-      ...this.#silenceOf(node),
+  #plan(node: Stored<Node>): NodePlan {
+    const { silentMs, graceMs } = this.#silenceOf(node);
+    return planNode({
+      node,
+      silentMs,
+      graceMs,
       nowMs: this.#context.clock.wallMs(),
       mayEvict: this.#pace.isAdmitted(node.metadata.uid),
     });
+  }
+
+  async #check(name: string): Promise<void> {
+    const node = this.#nodes.get(name);
+    if (!node) return;
+    const plan = this.#plan(node);
     await this.#updateNode(node, plan);
     const taints = plan.taints ?? node.spec?.taints ?? [];
-    // Every node is checked every few seconds, and the pods of a healthy one need nothing.
-    const affectsPods = plan.isSilent || taints.some(({ effect }) => effect === "NoExecute");
-    const pods = affectsPods ? this.#pods.index(BY_NODE).get(name) : [];
+    const pods = affectsPods(node, plan) ? this.#pods.index(BY_NODE).get(name) : [];
     if (plan.isSilent) await this.#nodePods.markNotReady(pods);
     const waitMs = await this.#nodePods.evict(node, { taints, pods });
     if (waitMs !== undefined) this.#queue.addAfter(name, waitMs);
@@ -242,6 +254,11 @@ export class NodeLifecycleController implements Controller {
     const message = `Node ${node.metadata.name} event: ${text}`;
     this.#events.record({ about: nodeReference(node), type: "Normal", reason, message });
   }
+}
+
+/** The pods of a healthy node need nothing. */
+function affectsPods(node: Node, { isSilent, taints = node.spec?.taints }: NodePlan): boolean {
+  return isSilent || (taints ?? []).some(({ effect }) => effect === "NoExecute");
 }
 
 function nodeReference({ metadata }: Node): ObjectReference {

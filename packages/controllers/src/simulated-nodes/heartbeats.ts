@@ -4,7 +4,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { microTimeText } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
-import type { Informer } from "@sagong/client/informer";
+import type { IndexDefinition, Informer } from "@sagong/client/informer";
 import { healthyConditions, isMarkedSilent, nodeNumberOf } from "./node-object.js";
 
 const TICK_MS = 1_000;
@@ -14,6 +14,12 @@ const LEASE_DURATION_SECONDS = 40;
 const RECOVERY_MS = 2_000;
 /** With 5,000 nodes, each renewal may take 1 s before a lease expires. */
 const WORKERS = 128;
+const BY_TURN: IndexDefinition<Node> = {
+  keysOf: ({ metadata }) => {
+    const number = nodeNumberOf(metadata.name);
+    return number === undefined ? [] : [String(number % TICKS_PER_RENEWAL)];
+  },
+};
 
 export class Heartbeats implements Controller {
   readonly name: string = "simulated-heartbeats";
@@ -48,11 +54,8 @@ export class Heartbeats implements Controller {
 
   #scheduleTick(turn: number): void {
     this.#timer = this.#context.clock.schedule(TICK_MS, () => {
-      for (const { metadata } of this.#nodes.list()) {
-        const number = nodeNumberOf(metadata.name);
-        if (number !== undefined && number % TICKS_PER_RENEWAL === turn)
-          this.#renewals.add(metadata.name);
-      }
+      for (const { metadata } of this.#nodes.index(BY_TURN).get(String(turn)))
+        this.#renewals.add(metadata.name);
       this.#scheduleTick((turn + 1) % TICKS_PER_RENEWAL);
     });
   }
