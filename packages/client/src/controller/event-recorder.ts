@@ -85,6 +85,7 @@ const COMBINED = "(combined from similar events): ";
  * Maximum number of cached messages and reasons. If an evicted message recurs, it gets a new Event.
  */
 const MAX_KNOWN = 4_096;
+const DROPPED_AT_ONCE = 64;
 /**
  * Maximum number of queued events, about 10 MB. Further events are dropped. For scale: a pod that
  * preempts three other pods causes five events.
@@ -300,10 +301,16 @@ function objectKey({ kind, namespace, name, uid }: ObjectReference): string {
   return `${kind}/${namespace ?? ""}/${name}/${uid ?? ""}`;
 }
 
-/** Moves `key` to the newest position, and drops the oldest entry beyond the limit. */
+/**
+ * Moves `key` to the newest position. Beyond the limit, several old entries are dropped at once,
+ * because each search for the oldest one first skips the slots of all removed entries.
+ */
 function setMostRecent<Value>(map: Map<string, Value>, key: string, value: Value): void {
   map.delete(key);
   map.set(key, value);
-  const oldest = map.keys().next().value;
-  if (map.size > MAX_KNOWN && oldest !== undefined) map.delete(oldest);
+  if (map.size <= MAX_KNOWN) return;
+  for (const oldest of map.keys()) {
+    if (map.size <= MAX_KNOWN - DROPPED_AT_ONCE) return;
+    map.delete(oldest);
+  }
 }

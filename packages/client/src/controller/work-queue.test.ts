@@ -31,6 +31,22 @@ describe("WorkQueue", () => {
     expect(worked).toEqual(["a", "b"]);
   });
 
+  it("Q4: lets a timer run between keys whose work never waits", async () => {
+    const timers = new VirtualClock();
+    let worked = 0;
+    const clock = {
+      monotonicMs: () => worked, // Each key takes a millisecond.
+      wallMs: () => worked,
+      schedule: timers.schedule.bind(timers),
+    };
+    const queue = new WorkQueue(async () => void worked++, { clock, logger: silentLogger });
+    for (let i = 0; i < 1_000; i++) queue.add(String(i));
+    await settle();
+    expect(worked).toBe(100);
+    await advanceClock(timers, 1);
+    expect(worked).toBe(1_000);
+  });
+
   it("warns once if the user lacks a permission", async () => {
     const clock = new VirtualClock();
     const warned: unknown[] = [];

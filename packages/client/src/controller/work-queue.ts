@@ -7,9 +7,11 @@
  * Q1 No key is processed twice at the same time.
  * Q2 A key that is added while it is being processed is processed once more afterwards.
  * Q3 A key with a pause is processed after the pause, however often it is added in the meantime.
+ * Q4 A long queue lets timers and connections run, even if its work never waits for them.
  */
 import { isApiError } from "@sagong/api";
 import {
+  assertDefined,
   backoffMs,
   type BackoffPolicy,
   type Clock,
@@ -40,6 +42,9 @@ const MAX_REST_MS = 1_000;
  * takes time to apply.
  */
 const REFUSALS_MIN = 10;
+/** A turn ends when it has reached both limits (Q4). */
+const TURN_KEYS = 100;
+const TURN_MS = 50;
 
 /**
  * Workers of a queue that can hold thousands of keys whose work is writing. Concurrent writes share
@@ -53,6 +58,8 @@ export class WorkQueue {
   readonly #dependencies: WorkQueueDependencies;
   /** Waiting keys in order of arrival, with the time at which they were added. */
   readonly #waiting = new Map<string, number>();
+  /** Stands before the oldest key. A new iterator would first skip the slots of all removed keys. */
+  readonly #oldest = this.#waiting.entries();
   readonly #processing = new Map<string, number>();
   readonly #dirty = new Set<string>();
   readonly #failures = new Map<string, number>();
@@ -67,6 +74,9 @@ export class WorkQueue {
   readonly #metrics: QueueMetrics | undefined;
   /** Whether a warning about a missing permission has been logged. */
   #hasWarned = false;
+  #turnKeys = 0;
+  #turnBeganMs = 0;
+  #nextTurn: Timer | undefined;
   #starting = false;
   #closed = false;
 
@@ -123,9 +133,15 @@ export class WorkQueue {
    * `eachUs` is the processing time per object in microseconds.
    */
   throttle(key: string, objects: number, eachUs = 1): void {
-    const restMs = Math.min(Math.floor((objects * eachUs * REST_SHARE) / 1_000), MAX_REST_MS);
-    if (restMs > 0)
-      this.#throttledUntilMs.set(key, this.#dependencies.clock.monotonicMs() + restMs);
+    this.pause(key, (objects * eachUs * REST_SHARE) / 1_000);
+  }
+
+  /** Delays the key's next run, by at most a second. A longer pause stays. */
+  pause(key: string, durationMs: number): void {
+    const restMs = Math.min(Math.floor(durationMs), MAX_REST_MS);
+    if (restMs <= 0) return;
+    const untilMs = this.#dependencies.clock.monotonicMs() + restMs;
+    this.#throttledUntilMs.set(key, Math.max(untilMs, this.#throttledUntilMs.get(key) ?? 0));
   }
 
   /** Whether no key waits or is being processed. Keys with a delay do not count. */
@@ -137,6 +153,7 @@ export class WorkQueue {
   async close(): Promise<void> {
     this.#closed = true;
     this.#waiting.clear();
+    this.#nextTurn?.cancel();
     for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
     await this.#tasks.settled();
@@ -161,14 +178,25 @@ export class WorkQueue {
   }
 
   #start(): void {
-    for (const [key, sinceMs] of this.#waiting) {
-      if (this.#processing.size >= this.#workers || this.#closed) return;
-      this.#waiting.delete(key);
+    while (this.#waiting.size > 0 && this.#processing.size < this.#workers && !this.#nextTurn) {
       const nowMs = this.#dependencies.clock.monotonicMs();
+      if (this.#turnKeys++ === 0) this.#turnBeganMs = nowMs;
+      if (this.#turnKeys > TURN_KEYS && nowMs - this.#turnBeganMs > TURN_MS) return this.#endTurn();
+      const [key, sinceMs] = assertDefined(this.#oldest.next().value, "the oldest waiting key");
+      this.#waiting.delete(key);
       this.#processing.set(key, nowMs);
       this.#metrics?.waited.observe((nowMs - sinceMs) / 1_000);
       this.#tasks.run(key, () => this.#run(key));
     }
+    if (this.#waiting.size === 0) this.#turnKeys = 0;
+  }
+
+  #endTurn(): void {
+    this.#turnKeys = 0;
+    this.#nextTurn = this.#dependencies.clock.schedule(0, () => {
+      this.#nextTurn = undefined;
+      this.#start();
+    });
   }
 
   async #run(key: string): Promise<void> {

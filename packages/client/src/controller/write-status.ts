@@ -14,6 +14,8 @@ export interface StatusChange<T extends WithStatus> {
    * Whether to reject with a Conflict if the object has changed since it was read. Default: false.
    */
   readonly onlyThisVersion?: boolean;
+  /** Annotations to set in the same write. A write of the status leaves the generation unchanged. */
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
@@ -23,11 +25,11 @@ export interface StatusChange<T extends WithStatus> {
 export async function writeStatus<T extends WithStatus>(
   client: ObjectClient,
   resource: Resource<T>,
-  { object, wanted, onlyThisVersion = false }: StatusChange<T>,
+  { wanted, ...change }: StatusChange<T>,
 ): Promise<Stored<T>> {
-  const status = mergePatchBetween(object.status ?? {}, wanted);
-  if (status === undefined) return object;
-  return patchStatus(client, resource, { object, status, onlyThisVersion });
+  const status = mergePatchBetween(change.object.status ?? {}, wanted);
+  if (status === undefined && !change.annotations) return change.object;
+  return patchStatus(client, resource, { ...change, status: status ?? {} });
 }
 
 /**
@@ -56,11 +58,19 @@ export function incrementCollisionCount<
 function patchStatus<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
-  change: { readonly object: T; readonly status: unknown; readonly onlyThisVersion?: boolean },
+  change: Omit<StatusChange<T>, "object" | "wanted"> & {
+    readonly object: T;
+    readonly status: unknown;
+  },
 ): Promise<Stored<T>> {
-  const { object, status, onlyThisVersion = false } = change;
+  const { object, status, onlyThisVersion = false, annotations } = change;
   // The UID ensures that the status of another object with the same name is not changed.
   const { uid, resourceVersion } = object.metadata;
-  const patch = { metadata: { uid, ...(onlyThisVersion ? { resourceVersion } : {}) }, status };
+  const metadata = {
+    uid,
+    ...(onlyThisVersion && { resourceVersion }),
+    ...(annotations && { annotations }),
+  };
+  const patch = { metadata, status };
   return client.patch(resource, keyOf(object), patch, { type: "merge", subresource: "status" });
 }

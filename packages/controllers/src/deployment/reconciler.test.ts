@@ -2,14 +2,17 @@ import { DEPLOYMENTS, keyOf, PODS, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ReplicaSetController } from "../replica-set/reconciler.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { nameOf } from "./new-replica-set.js";
 import { DeploymentController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
+let server: UnreliableClient;
 beforeEach(async () => {
   cluster = await openControllerCluster({
+    through: (client) => (server = createUnreliableClient(client)),
     controllers: (context, events) => [
       new DeploymentController(context, events),
       new ReplicaSetController(context, events),
@@ -224,3 +227,21 @@ describe("DeploymentController", () => {
     expect(names).toContain(name);
   });
 });
+
+it.each([DEPLOYMENTS, REPLICA_SETS])(
+  "repeats no status while the informer of $resource is late",
+  async (resource) => {
+    await cluster.client.create(DEPLOYMENTS, deployment());
+    await cluster.elapse(20);
+    server.hold(resource);
+    await cluster.markPodsReady();
+    const patch = vi.spyOn(server, "patch");
+    const metadata = { annotations: { touched: "true" } };
+    for (const one of await listReplicaSets())
+      await cluster.client.patch(REPLICA_SETS, keyOf(one), { metadata }, { type: "merge" });
+    for (const one of await cluster.pods())
+      await cluster.client.patch(PODS, keyOf(one), { metadata }, { type: "merge" });
+    await cluster.elapse(20);
+    expect(patch).not.toHaveBeenCalled();
+  },
+);

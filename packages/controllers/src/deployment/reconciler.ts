@@ -48,6 +48,8 @@ export class DeploymentController extends QueueController {
    * informer reports them.
    */
   readonly #written: MutationCache<ReplicaSet>;
+  /** Without these, a late informer would make the controller write the same status again. */
+  readonly #writtenDeployments: MutationCache<Deployment>;
   readonly #pendingWrites: PendingWrites;
 
   constructor(shared: ControllerContext, events: EventRecorder) {
@@ -58,6 +60,7 @@ export class DeploymentController extends QueueController {
     this.#replicaSets = context.informer(REPLICA_SETS);
     this.#pods = context.informer(PODS);
     this.#written = new MutationCache(this.#replicaSets);
+    this.#writtenDeployments = new MutationCache(this.#deployments);
     this.#pendingWrites = new PendingWrites(context.clock);
   }
 
@@ -105,7 +108,7 @@ export class DeploymentController extends QueueController {
   }
 
   protected async reconcile(key: string): Promise<void> {
-    const deployment = this.#deployments.get(key);
+    const deployment = this.#writtenDeployments.get(key);
     if (!deployment) return;
     const { client, clock } = this.context;
     const { uid } = deployment.metadata;
@@ -120,8 +123,10 @@ export class DeploymentController extends QueueController {
     const nowMs = clock.wallMs();
     const plan = planDeployment({ deployment, owned, withLivePods, nowMs });
     for (const action of plan.actions) await this.#applyAction(deployment, action);
-    await this.#setRevision(deployment, plan.revision);
-    await writeStatus(client, DEPLOYMENTS, { object: deployment, wanted: plan.status });
+    const annotations = changedRevision(deployment, plan.revision);
+    const change = { object: deployment, wanted: plan.status, annotations };
+    const written = await writeStatus(client, DEPLOYMENTS, change);
+    if (written !== deployment) this.#writtenDeployments.cacheWrite(written);
     if (plan.wakeAtMs !== undefined) {
       this.queue.addAfter(key, Math.max(0, plan.wakeAtMs - nowMs));
     }
@@ -236,18 +241,6 @@ export class DeploymentController extends QueueController {
     await incrementCollisionCount(client, DEPLOYMENTS, deployment);
   }
 
-  async #setRevision(deployment: Deployment, revision: Integer | undefined): Promise<void> {
-    const text = String(revision);
-    const { uid, annotations } = deployment.metadata;
-    if (revision === undefined || annotations?.[REVISION_ANNOTATION] === text) return;
-    const patch = { metadata: { uid, annotations: { [REVISION_ANNOTATION]: text } } };
-    // A write through the status subresource leaves the generation unchanged.
-    await this.context.client.patch(DEPLOYMENTS, keyOf(deployment), patch, {
-      type: "merge",
-      subresource: "status",
-    });
-  }
-
   #recordEvent(deployment: Deployment, message: string): void {
     this.#events.record({
       about: referenceTo(DEPLOYMENTS, deployment),
@@ -256,6 +249,16 @@ export class DeploymentController extends QueueController {
       message,
     });
   }
+}
+
+/** The annotation to write, or undefined if the deployment has this revision. */
+function changedRevision(
+  { metadata }: Deployment,
+  revision: Integer | undefined,
+): Record<string, string> | undefined {
+  const text = String(revision);
+  const isSame = revision === undefined || metadata.annotations?.[REVISION_ANNOTATION] === text;
+  return isSame ? undefined : { [REVISION_ANNOTATION]: text };
 }
 
 /** Whether the pod has not ended yet. A terminating pod is live until it is gone. */

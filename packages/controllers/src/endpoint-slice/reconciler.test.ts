@@ -1,8 +1,9 @@
 import { ApiError, ENDPOINT_SLICES, ENDPOINTS, keyOf, NODES, PODS, SERVICES } from "@sagong/api";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { delay } from "@sagong/base";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { EndpointSliceController } from "./reconciler.js";
 
@@ -66,6 +67,23 @@ describe("EndpointSliceController", () => {
     await cluster.elapse(100);
     expect(await listTargetNames()).toEqual([]);
     expect((await endpoints()).subsets).toBeUndefined();
+  });
+
+  it("collects the changes of many pods in few writes while the server is slow", async () => {
+    await cluster.client.create(SERVICES, service);
+    for (let i = 0; i < 30; i++) await cluster.client.create(PODS, pod(`p${i}`));
+    const update = vi.spyOn(server, "update").mockImplementation(async (...call) => {
+      await delay(cluster.clock, 25);
+      return cluster.client.update(...call);
+    });
+    for (const one of await cluster.pods()) {
+      await cluster.markPodsReady([one]);
+      await cluster.elapse(25);
+    }
+    await cluster.elapse(500);
+    expect(await listTargetNames()).toHaveLength(30);
+    // Without a rest, a slice and the Endpoints would be written 16 times each.
+    expect(update.mock.calls.length).toBeLessThanOrEqual(10);
   });
 
   it("recreates deleted slices and Endpoints, and reverts manual changes", async () => {

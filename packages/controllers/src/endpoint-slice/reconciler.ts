@@ -40,6 +40,12 @@ import { BY_SELECTOR, servicesSelecting } from "./selecting-services.js";
  * to both objects.
  */
 const US_AN_ENDPOINT = 10;
+/**
+ * Each write sends all endpoints again, to every proxy and DNS server. A service therefore rests
+ * longer when its writes are slow, and the next write carries more changes. Small services hardly rest.
+ */
+const REST_PER_WRITE_TIME = 4;
+const MAX_REST_MS_AN_ENDPOINT = 10;
 
 export class EndpointSliceController extends QueueController {
   readonly name: string = "endpointslice";
@@ -82,15 +88,18 @@ export class EndpointSliceController extends QueueController {
       if (name) this.queue.add(keyText({ namespace: object.metadata.namespace, name }));
     });
     this.#endpoints.onChange((now, before) => this.#enqueue(now ?? before));
+    let hasStarted = false; // All services are queued already, so the existing pods add nothing.
     this.#pods.onChange((now, before) => {
-      for (const pod of [now, before]) if (pod) this.#enqueueServicesOf(pod);
+      if (!hasStarted) return;
+      for (const pod of [now, before]) if (pod?.status?.podIP) this.#enqueueServicesOf(pod);
     });
     this.#nodes.onChange((now, before, node) => {
       const isMoved = !now || !before || zoneOf(now) !== zoneOf(before);
-      if (isMoved) this.#enqueueServicesOn(node);
+      if (isMoved && hasStarted) this.#enqueueServicesOn(node);
       if (!isMoved && clientCpuOf(now) === clientCpuOf(before)) return;
       for (const key of this.#balanced) this.queue.add(key);
     });
+    hasStarted = true;
   }
 
   /** Enqueues a service. `object` is either the service or another object with the same name. */
@@ -126,6 +135,8 @@ export class EndpointSliceController extends QueueController {
     const planned = planEndpointSlices(service, { pods, nodeOf, present });
     if (!planned) return;
     const wanted = this.#balanced.has(key) ? this.#balance(service, planned) : planned;
+    const { clock } = this.context;
+    const beganMs = clock.monotonicMs();
     try {
       await this.#control.sync(keyOf(service), wanted);
       await this.#syncEndpoints(service, wanted);
@@ -133,6 +144,8 @@ export class EndpointSliceController extends QueueController {
       if (!isApiError(error, "Conflict")) this.#recordFailure(service, error);
       throw error;
     }
+    const restMs = (clock.monotonicMs() - beganMs) * REST_PER_WRITE_TIME;
+    this.queue.pause(key, Math.min(restMs, pods.length * MAX_REST_MS_AN_ENDPOINT));
   }
 
   #balance(service: Service, planned: readonly EndpointSlice[]): readonly EndpointSlice[] {

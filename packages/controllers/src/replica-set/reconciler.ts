@@ -14,6 +14,7 @@ import {
   type EventRecorder,
   keepObservedGeneration,
   MANY_WORKERS,
+  MutationCache,
   PodControl,
   type PodOwnerKind,
   QueueController,
@@ -38,6 +39,8 @@ export class ReplicatedController<O extends ReplicatedWorkload> extends QueueCon
   readonly name: string;
   readonly #kind: ReplicatedKind<O>;
   readonly #replicaSets: Informer<O>;
+  /** Without these, a late informer would make the controller write the same status again. */
+  readonly #written: MutationCache<O>;
   readonly #pods: PodControl<O>;
 
   constructor(context: ControllerContext, events: EventRecorder, kind: ReplicatedKind<O>) {
@@ -45,6 +48,7 @@ export class ReplicatedController<O extends ReplicatedWorkload> extends QueueCon
     this.name = kind.resource.kind.toLowerCase();
     this.#kind = kind;
     this.#replicaSets = context.informer(kind.resource);
+    this.#written = new MutationCache(this.#replicaSets);
     this.#pods = new PodControl(context, events, kind);
   }
 
@@ -53,7 +57,7 @@ export class ReplicatedController<O extends ReplicatedWorkload> extends QueueCon
   }
 
   protected async reconcile(key: string): Promise<void> {
-    const replicaSet = this.#replicaSets.get(key);
+    const replicaSet = this.#written.get(key);
     if (!replicaSet) return;
     const pods = await this.#pods.claim(replicaSet);
     this.queue.throttle(key, pods.length);
@@ -68,10 +72,11 @@ export class ReplicatedController<O extends ReplicatedWorkload> extends QueueCon
     const seen =
       waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, replicaSet.status);
     const wanted = withFailure(observation, seen, failure?.condition);
-    await writeStatus<ReplicatedWorkload>(this.context.client, resource, {
+    const written = await writeStatus(this.context.client, resource, {
       object: replicaSet,
       wanted,
     });
+    if (written !== replicaSet) this.#written.cacheWrite(written);
     if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) this.queue.addAfter(key, waitMs);
     if (failure) throw failure.error;
