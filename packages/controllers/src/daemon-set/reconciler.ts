@@ -64,11 +64,12 @@ export class DaemonSetController extends QueueController {
     const { present } = revisions;
     const hash = present.metadata.labels?.[HASH_LABEL] ?? present.metadata.name;
     const pods = await this.#pods.claim(daemonSet);
-    this.queue.throttle(key, pods.length);
+    const nodes = this.#nodes.list();
+    this.queue.throttle(key, pods.length + nodes.length);
     const nowMs = this.context.clock.wallMs();
     const plan = planDaemonSet({
       daemonSet,
-      nodes: this.#nodes.list(),
+      nodes,
       pods,
       hash,
       nowMs,

@@ -25,6 +25,7 @@ import {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import {
+  BY_NAMESPACE,
   type ControllerContext,
   patchIfUnchanged,
   QueueController,
@@ -87,8 +88,10 @@ export class StartOrderController extends QueueController {
     const { namespace = "", annotations = {} } = pod.metadata;
     const awaited = parseWaitFor(annotations[WAIT_FOR] ?? "");
     const peers = this.#pods
-      .list()
-      .filter(({ metadata }) => metadata.namespace === namespace && !metadata.deletionTimestamp);
+      .index(BY_NAMESPACE)
+      .get(namespace)
+      .filter(({ metadata }) => !metadata.deletionTimestamp);
+    this.queue.throttle(key, peers.length);
     const failures = findDependencyFailures(awaited, pod, peers);
     const isOver = (one: AwaitedWorkload): boolean =>
       failures.has(one) ? one.isOptional === true : this.#isWaitOver(one, pod, peers);

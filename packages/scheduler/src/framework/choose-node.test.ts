@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
 import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.js";
 import { type Choice, chooseNode, numFeasibleNodesToFind, totalScores } from "./choose-node.js";
@@ -34,6 +34,19 @@ describe("chooseNode()", () => {
         `2 Insufficient cpu. no new claims to deallocate, preemption: 0/3 nodes are available: 3 ${NOT_HELPFUL}.`,
       refusedBy: [{ name: "TaintToleration" }, { name: "NodeResourcesFit" }],
     });
+  });
+
+  it("reads only the node that a daemon set's pod names", () => {
+    const nodes = Array.from({ length: 20 }, (_, i) => node(`n${i}`));
+    const cluster = clusterOf(nodes);
+    const reads = cluster.nodes().map((one) => vi.spyOn(one, "node", "get"));
+    const matchFields = [{ key: "metadata.name", operator: "In", values: ["n7"] }];
+    const required = { nodeSelectorTerms: [{ matchFields }] };
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: required };
+    const pod = podInfo(podOf("p", { spec: { affinity: { nodeAffinity } } }));
+    const options = { plugins: DEFAULT_PLUGINS, random: seededRandom(1), start: 0 };
+    expect(chooseNode(pod, cluster, options)).toMatchObject({ nodeName: "n7" });
+    expect(reads.filter(({ mock }) => mock.calls.length > 0)).toHaveLength(1);
   });
 
   it("reports only the first rejection of each node", () => {

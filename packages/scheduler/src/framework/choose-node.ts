@@ -72,7 +72,7 @@ function searchNodes(pod: PodInfo, cluster: ClusterView, options: ChooseOptions)
   if (rejected) return rejected;
   const stages = prepareFilters(options.plugins.filters, pod, cluster);
   const named = preFilterNodeNames(options.plugins.filters, pod);
-  const asked = named ? nodes.filter(({ node }) => named.names.has(nameOf(node))) : nodes;
+  const asked = named ? findNamedNodes(named.names, cluster) : nodes;
   const own = cluster.node(cluster.nominations.of(pod.key)?.nodeName ?? "");
   if (own && asked.includes(own) && fitsOnNode(own, pod, { stages, cluster }))
     return { kind: "node", nodeName: nameOf(own.node), examined: 0 };
@@ -196,6 +196,11 @@ function preFilterNodeNames(
     };
   }
   return named;
+}
+
+/** The result is in the order of the cluster's list. Each pod of a daemon set names one node. */
+function findNamedNodes(names: ReadonlySet<string>, cluster: ClusterView): CandidateNode[] {
+  return [...names].flatMap((name) => cluster.node(name) ?? []).toSorted((a, b) => a.slot - b.slot);
 }
 
 const ENOUGH_NODES_LEAST = 100;
