@@ -30,6 +30,7 @@ export interface ControllerManagerOptions extends ControllerSettings {
 
 /** Delay before the later controllers load their data, so that a new cluster's first pods start sooner. */
 const LATER_MS = 500;
+const SLOW_START_MS = 20;
 const RESOURCES_RETRY_MS = 1_000;
 
 export function startControllerManager(
@@ -77,9 +78,11 @@ class ControllerSet implements PreparedComponent {
   }
 
   start(): void {
-    for (const controller of this.#controllers) controller.start();
-    this.#context.logger.info("controllers started", { count: this.#controllers.length });
-    this.#later.run("later controllers", () => this.#startDeferredControllers());
+    this.#later.run("start", async () => {
+      await this.#startInTurns(this.#controllers);
+      this.#context.logger.info("controllers started", { count: this.#controllers.length });
+      await this.#startDeferredControllers();
+    });
   }
 
   async close(): Promise<void> {
@@ -87,6 +90,17 @@ class ControllerSet implements PreparedComponent {
     await this.#later.settled();
     await Promise.all(this.#controllers.map((controller) => controller.close()));
     await Promise.all(this.#recorders.map((one) => one.close()));
+  }
+
+  /** Each controller first reads all its objects. In a large cluster, the lease is renewed in between. */
+  async #startInTurns(controllers: readonly Controller[]): Promise<void> {
+    const { clock } = this.#context;
+    for (const controller of controllers) {
+      const beganMs = clock.monotonicMs();
+      controller.start();
+      if (clock.monotonicMs() - beganMs > SLOW_START_MS)
+        await delay(clock, 0, this.#closing.signal);
+    }
   }
 
   async #startDeferredControllers(): Promise<void> {
@@ -99,7 +113,7 @@ class ControllerSet implements PreparedComponent {
     );
     this.#controllers.push(...later);
     await this.#context.waitForSync(signal);
-    for (const controller of later) controller.start();
+    await this.#startInTurns(later);
     this.#options.onStarted?.();
   }
 

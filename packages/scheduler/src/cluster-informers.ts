@@ -139,10 +139,6 @@ export class ClusterInformers {
       if (now) cache.budgets.set(now);
       else if (before) cache.budgets.delete(before);
     });
-    this.pods.onChange((now, before) => {
-      if (before && before.metadata.uid !== now?.metadata.uid) cache.budgets.deletePod(before);
-      if (now) cache.budgets.setPod(now);
-    });
     this.#namespaces.onChange((now, _before, latest) => {
       const { name } = latest.metadata;
       cache.setNamespace(name, now && (now.metadata.labels ?? {}));

@@ -152,7 +152,7 @@ export class Scheduler {
 
   /** Starts the loop. Call it after the informers have synced. */
   start(fixedPods: readonly PodInfo[] = []): void {
-    const { nodes, pods } = this.#dependencies.informers;
+    const { nodes } = this.#dependencies.informers;
     this.#dependencies.informers.syncToCache(this.#cache);
     this.#dependencies.informers.onStorageChange((claim) =>
       this.#queue.onClusterEvent({ event: "storage-changed", claim }),
@@ -162,7 +162,6 @@ export class Scheduler {
     );
     nodes.onChange((now, before, latest) => this.#onNode(latest.metadata.name, now, before));
     for (const info of fixedPods) this.#cache.setPod(info.pod, info.pod.spec?.nodeName ?? "", info);
-    pods.onChange((now, before) => this.#onPod(now, before));
     this.#tasks.run("schedule", () => this.#run());
   }
 
@@ -186,8 +185,12 @@ export class Scheduler {
   #onPod(now: Pod | undefined, before: Pod | undefined): void {
     if (this.#closed) return;
     // This is a new pod with the same name. The informer did not see the old pod's deletion.
-    if (before && before.metadata.uid !== now?.metadata.uid) this.#forgetPod(podKey(before));
+    if (before && before.metadata.uid !== now?.metadata.uid) {
+      this.#cache.budgets.deletePod(before);
+      this.#forgetPod(podKey(before));
+    }
     if (!now) return;
+    this.#cache.budgets.setPod(now);
     const key = podKey(now);
     if (now.spec?.nodeName) {
       this.#queue.remove(key);
@@ -238,7 +241,8 @@ export class Scheduler {
   }
 
   async #run(): Promise<void> {
-    const { nextTurn = setImmediate, clock, extenders } = this.#dependencies;
+    const { nextTurn = setImmediate, clock, extenders, informers } = this.#dependencies;
+    await informers.pods.onChangeInSteps((now, before) => this.#onPod(now, before), nextTurn);
     let turnEndsMs = 0;
     while (!this.#closed) {
       const pod = await this.#queue.next();

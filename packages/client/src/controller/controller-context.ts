@@ -107,11 +107,6 @@ export class ControllerContext {
     return informer;
   }
 
-  /** Number of objects in all informers. */
-  get cachedObjects(): number {
-    return [...this.#shared.informers.values()].reduce((sum, { size }) => sum + size, 0);
-  }
-
   /**
    * Closes the informers of a resource that is no longer served. The next call of `informer`
    * creates a new one.

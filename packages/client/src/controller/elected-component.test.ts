@@ -1,5 +1,4 @@
-import { once } from "node:events";
-import { LEASES, NAMESPACES, PODS } from "@sagong/api";
+import { NAMESPACES, PODS } from "@sagong/api";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it, type MockInstance, vi } from "vitest";
@@ -56,37 +55,5 @@ it("startElectedComponent() stops while its work waits for a list that never com
   });
   await component.close();
   expect(await work).toBe("Error: closed");
-  await cluster.close();
-});
-
-it("startElectedComponent() takes a long lease before a large list has ended", async () => {
-  const clock = new VirtualClock();
-  const cluster = await openMemoryCluster({ clock });
-  const { client } = cluster;
-  await client.create(NAMESPACES, { metadata: { name: "kube-system" } });
-  vi.spyOn(client, "watch").mockImplementation(async function* (_, options) {
-    for (let i = 0; i <= 50_000; i++) {
-      const metadata = { name: `n${i}`, uid: "", resourceVersion: "1", creationTimestamp: "" };
-      yield { type: "ADDED", object: { metadata } };
-    }
-    if (options?.signal) await once(options.signal, "abort");
-  });
-  const component = startElectedComponent(
-    {
-      name: "large",
-      identity: "a",
-      prepare: (context) => {
-        context.informer(NAMESPACES);
-        return { start: () => {}, close: async () => {} };
-      },
-    },
-    { client, clock, random: seededRandom(1), logger: silentLogger },
-  );
-  await vi.waitFor(async () => {
-    clock.advance(1_000);
-    const { spec } = await client.get(LEASES, { namespace: "kube-system", name: "large" });
-    expect(spec?.leaseDurationSeconds).toBe(60);
-  }, 10_000);
-  await component.close();
   await cluster.close();
 });

@@ -13,9 +13,6 @@ import type { ComponentDependencies, RunningComponent } from "./component.js";
 import { ControllerContext } from "./controller-context.js";
 import { LeaderElector, type LeaderElectorOptions } from "./leader-elector.js";
 
-/** With more objects, garbage collections and the start of the work can each block for seconds. */
-const MANY_OBJECTS = 50_000;
-
 /** A component that has requested its informers but has not started working. */
 export interface PreparedComponent {
   start(): void;
@@ -44,7 +41,6 @@ export function startElectedComponent(
   };
   const elector = new LeaderElector(options, {
     ...dependencies,
-    mayStall: () => (present?.cachedObjects ?? 0) > MANY_OBJECTS,
     onWait: () => void attempt(),
     onStart: (signal, version) => attempt().start(signal, version),
     onStop: end,
@@ -75,10 +71,6 @@ class Attempt {
     this.#prepared.catch((error: unknown) =>
       dependencies.logger.debug("component could not be prepared", { error: errorText(error) }),
     );
-  }
-
-  get cachedObjects(): number {
-    return this.#context.cachedObjects;
   }
 
   async start(signal: AbortSignal, version: string): Promise<void> {

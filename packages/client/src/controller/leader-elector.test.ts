@@ -34,11 +34,10 @@ interface Candidate {
 }
 
 interface CandidateOptions {
-  readonly mayStall?: () => boolean;
   readonly onStart?: (signal: AbortSignal) => Promise<void>;
 }
 
-function candidate(identity: string, { onStart, ...rest }: CandidateOptions = {}): Candidate {
+function candidate(identity: string, { onStart }: CandidateOptions = {}): Candidate {
   const state = { leads: false, starts: 0, reach: "works" as Connectivity };
   const elector = new LeaderElector(
     { name: "test", identity },
@@ -46,7 +45,6 @@ function candidate(identity: string, { onStart, ...rest }: CandidateOptions = {}
       client: flakyClient(cluster.client, () => state.reach),
       clock,
       logger: silentLogger,
-      ...rest,
       onStart: async (signal) => {
         state.starts++;
         state.leads = true;
@@ -142,27 +140,9 @@ describe("LeaderElector", () => {
     },
   );
 
-  it("a leader that may stall survives 30 s without renewal, and still stops before the next one starts", async () => {
-    const a = candidate("a", { mayStall: () => clock.monotonicMs() < 3_000 });
-    await advanceClock(clock, 10_000);
-    const b = candidate("b");
-    a.reach = "hangs";
-    await advanceClock(clock, 30_000);
-    expect([a.leads, b.leads]).toEqual([true, false]);
-    await advanceClock(clock, 15_000);
-    expect([a.leads, b.leads]).toEqual([false, false]);
-    await advanceClock(clock, 20_000);
-    expect((await lease()).spec).toMatchObject({ holderIdentity: "b", leaseDurationSeconds: 15 });
-    await advanceUntilSettled(clock, Promise.all([a.elector.close(), b.elector.close()]));
-  });
-
   it("L1: two candidates never lead at once, under any connection faults", async () => {
     const random = seededRandom(7);
-    const candidates = [
-      candidate("a"),
-      candidate("b"),
-      candidate("c", { mayStall: () => clock.monotonicMs() > 500_000 }),
-    ];
+    const candidates = [candidate("a"), candidate("b"), candidate("c")];
     let changes = 0;
     for (let step = 0; step < 250; step++) {
       const one = candidates[random.nextUint32() % candidates.length];

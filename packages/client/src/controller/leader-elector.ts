@@ -45,8 +45,6 @@ export interface LeaderElectorDependencies {
   readonly logger: Logger;
   /** Called at each check of the lease while another instance leads. Can prepare a quick start. */
   readonly onWait?: () => void;
-  /** Once this has returned true, the lease and its deadline last four times as long. */
-  readonly mayStall?: () => boolean;
   /**
    * Starts the work. The start may be slow, because the lease is renewed in the meantime. `signal`
    * is aborted when the leadership ends. `version` is the resource version at which this instance
@@ -61,7 +59,6 @@ const RENEW_DEADLINE_MS = 10_000;
 /** Timeout of one attempt. A single lost response does not end the leadership. */
 const ATTEMPT_LIMIT_MS = RENEW_DEADLINE_MS / 2;
 const RETRY_MS = 2_000;
-const LONG_LEASE_FACTOR = 4;
 /**
  * Retry delay until the API server responds for the first time. The normal delay would slow down
  * the start.
@@ -84,8 +81,6 @@ export class LeaderElector {
   #leadership: Promise<void> = Promise.resolve();
   #deadline: Timer | undefined;
   #mayHold = false;
-  /** Never decreases: an unanswered renewal could shorten the lease, but not the deadline (L1). */
-  #timeFactor = 1;
   /**
    * The lease as this instance last wrote it. Renewals start from this version without reading it
    * again.
@@ -129,9 +124,8 @@ export class LeaderElector {
     let refused: string | undefined;
     while (!signal.aborted) {
       const begunMs = clock.monotonicMs();
-      if (this.#dependencies.mayStall?.()) this.#timeFactor = LONG_LEASE_FACTOR;
       try {
-        const version = await this.#withTimeout(ATTEMPT_LIMIT_MS * this.#timeFactor, (limit) =>
+        const version = await this.#withTimeout(ATTEMPT_LIMIT_MS, (limit) =>
           this.#tryAcquireOrRenew(limit),
         );
         reached = true;
@@ -206,7 +200,7 @@ export class LeaderElector {
   #resetDeadline(begunMs: number, version: string): void {
     if (this.#closing.signal.aborted) return;
     const { clock, logger } = this.#dependencies;
-    const leftMs = begunMs + RENEW_DEADLINE_MS * this.#timeFactor - clock.monotonicMs();
+    const leftMs = begunMs + RENEW_DEADLINE_MS - clock.monotonicMs();
     this.#deadline?.cancel();
     if (leftMs <= 0) return this.#stopLeading();
     this.#deadline = clock.schedule(leftMs, () => {
@@ -281,7 +275,7 @@ export class LeaderElector {
     const nowText = this.#nowText();
     const held = {
       holderIdentity: identity,
-      leaseDurationSeconds: LEASE_SECONDS * this.#timeFactor,
+      leaseDurationSeconds: LEASE_SECONDS,
       renewTime: nowText,
     };
     const last = this.#lead && this.#held;

@@ -11,6 +11,7 @@ import {
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { INITIAL_EVENTS_END, type ObjectClient, type WatchOptions } from "../object-client.js";
 import { Informer } from "./informer.js";
+import { SharedObjects } from "./shared-objects.js";
 
 const clock = new VirtualClock();
 
@@ -204,6 +205,37 @@ describe("Informer", () => {
     await advanceClock(clock, 5_000);
     expect(server.asked.at(-1)?.sendInitialEvents).toBe(true);
     expect(told).toEqual(["gone 2→-", "kept 1→8", "new -→9"]);
+    await informer.close();
+  });
+
+  it("onChangeInSteps() reports each object once as new, even if it changes during a pause", async () => {
+    const server = new ScriptedWatches();
+    const informer = startInformer(server);
+    for (let i = 0; i < 1_003; i++) server.addSteps(addedStep(`n${i}`, 1));
+    server.addSteps(syncBookmark(1));
+    await informer.synced();
+    const told: string[] = [];
+    const pause = async (): Promise<void> => {
+      told.length = 0;
+      server.addSteps(modifiedStep("n0", 2), modifiedStep("n1000", 3), deletedStep("n1001", 4));
+      await settle();
+    };
+    await informer.onChangeInSteps((now, before) => void told.push(textOf(now, before)), pause);
+    expect(told).toEqual(["n0 1→2", "n1000 -→3", "n1002 -→1"]);
+    await informer.close();
+  });
+
+  it("reports no shared object that a new list shows unchanged", async () => {
+    const server = new ScriptedWatches();
+    const sharedObjects = new SharedObjects();
+    const dependencies = { client: server.client, clock, logger: silentLogger, sharedObjects };
+    const informer = new Informer({ resource: CONFIG_MAPS }, dependencies).start();
+    const told: string[] = [];
+    informer.onChange((now, before) => void told.push(textOf(now, before)));
+    server.addSteps(addedStep("a", 1), addedStep("b", 2), syncBookmark(2), expiredError("old"));
+    server.addSteps(addedStep("a", 1), addedStep("b", 3), syncBookmark(3));
+    await advanceClock(clock, 5_000);
+    expect(told).toEqual(["a -→1", "b -→2", "b 2→3"]);
     await informer.close();
   });
 

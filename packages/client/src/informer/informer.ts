@@ -76,6 +76,7 @@ interface VersionWaiter {
 const RETRY: BackoffPolicy = { firstMs: 200, maxMs: 10_000 };
 /** Maximum time for the server to report a watch's progress. After that, all objects are read again. */
 const REACH_LIMIT_MS = 1_000;
+const OBJECTS_PER_STEP = 1_000;
 
 export class Informer<T extends KubeObject> {
   readonly #options: InformerOptions<T>;
@@ -91,8 +92,6 @@ export class Informer<T extends KubeObject> {
   readonly #objects = new ObjectStore<Stored<T>>();
   #version: string | undefined;
   #hasSynced = false;
-  /** Number of objects of an unfinished list. */
-  #listed = 0;
   readonly #backoff = new Backoff(RETRY);
   /** The last logged error. Reset when a watch succeeds. */
   #reported = "";
@@ -119,11 +118,6 @@ export class Informer<T extends KubeObject> {
   /** Resolves when all objects are loaded. Handlers are called from then on. */
   synced(): Promise<void> {
     return this.#synced;
-  }
-
-  /** Number of objects in memory, including those of an unfinished list. */
-  get size(): number {
-    return this.#objects.size + this.#listed;
   }
 
   get hasSynced(): boolean {
@@ -166,6 +160,27 @@ export class Informer<T extends KubeObject> {
   onChange(handler: InformerHandler<Stored<T>>): void {
     this.#handlers.add(handler);
     for (const object of this.#objects.list()) handler(object, undefined, object);
+  }
+
+  /**
+   * Like `onChange`, but calls `pause` between groups of the existing objects. Resolves when the
+   * handler has seen all of them.
+   */
+  async onChangeInSteps(
+    handler: InformerHandler<Stored<T>>,
+    pause: () => Promise<void>,
+  ): Promise<void> {
+    const unseen = new Set(this.#objects.list());
+    this.#handlers.add((now, before, latest) => {
+      if (!before || !unseen.delete(before)) handler(now, before, latest);
+      else if (now) handler(now, undefined, now);
+    });
+    let count = 0;
+    for (const object of unseen) {
+      unseen.delete(object);
+      handler(object, undefined, object);
+      if (++count % OBJECTS_PER_STEP === 0) await pause();
+    }
   }
 
   list(): Stored<T>[] {
@@ -236,10 +251,8 @@ export class Informer<T extends KubeObject> {
       else if (event.type !== "BOOKMARK") {
         const key = internText(keyText(keyOf(event.object)));
         fresh.set(key, this.#toCached(key, event.object));
-        this.#listed = fresh.size;
       } else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
         complete = true;
-        this.#listed = 0;
         this.#version = event.object.metadata.resourceVersion;
         this.#replace(fresh);
       }
@@ -290,7 +303,9 @@ export class Informer<T extends KubeObject> {
     const old = this.#objects.replace(fresh);
     this.#backoff.reset();
     for (const [key, before] of old) if (!fresh.has(key)) this.#notify(undefined, before, before);
-    for (const [key, object] of fresh) this.#notifyChange(object, old.get(key));
+    // A shared object that has not changed is the same object.
+    for (const [key, object] of fresh)
+      if (object !== old.get(key)) this.#notifyChange(object, old.get(key));
     this.#hasSynced = true;
     this.#resolveSynced();
     this.#wakeVersionWaiters();

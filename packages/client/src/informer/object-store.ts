@@ -43,10 +43,13 @@ export class ObjectStore<T> {
   replace(fresh: Map<string, T>): ReadonlyMap<string, T> {
     const old = this.#objects;
     this.#objects = fresh;
-    for (const index of this.#indexes.values()) {
-      for (const [name, before] of old) index.change(name, fresh.get(name), before);
-      for (const [name, now] of fresh) if (!old.has(name)) index.change(name, now, undefined);
+    const indexes = [...this.#indexes.values()];
+    for (const [name, before] of old) {
+      const now = fresh.get(name);
+      if (now !== before) for (const index of indexes) index.change(name, now, before);
     }
+    for (const [name, now] of fresh)
+      if (!old.has(name)) for (const index of indexes) index.change(name, now, undefined);
     return old;
   }
 }
