@@ -24,6 +24,12 @@ export class MutationCache<T extends KubeObject> {
     this.#written.set(keyText(keyOf(object)), object);
   }
 
+  /** Adds the result of `writeStatus` for `before`. A new spec comes only from the informer. */
+  cacheStatus(written: Stored<T>, before: Stored<T>): void {
+    const hasSameSpec = written.metadata.generation === before.metadata.generation;
+    if (written !== before && hasSameSpec) this.cacheWrite(written);
+  }
+
   /** Whether the informer reports a state that `cacheWrite` has already added. */
   isOwnWrite(object: T): boolean {
     const written = this.#written.get(keyText(keyOf(object)));

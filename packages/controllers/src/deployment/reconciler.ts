@@ -126,7 +126,7 @@ export class DeploymentController extends QueueController {
     const annotations = changedRevision(deployment, plan.revision);
     const change = { object: deployment, wanted: plan.status, annotations };
     const written = await writeStatus(client, DEPLOYMENTS, change);
-    if (written !== deployment) this.#writtenDeployments.cacheWrite(written);
+    this.#writtenDeployments.cacheStatus(written, deployment);
     if (plan.wakeAtMs !== undefined) {
       this.queue.addAfter(key, Math.max(0, plan.wakeAtMs - nowMs));
     }

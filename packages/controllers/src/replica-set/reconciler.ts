@@ -76,7 +76,7 @@ export class ReplicatedController<O extends ReplicatedWorkload> extends QueueCon
       object: replicaSet,
       wanted,
     });
-    if (written !== replicaSet) this.#written.cacheWrite(written);
+    this.#written.cacheStatus(written, replicaSet);
     if (plan.wakeAtMs !== undefined) this.queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) this.queue.addAfter(key, waitMs);
     if (failure) throw failure.error;
