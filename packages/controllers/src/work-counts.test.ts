@@ -28,7 +28,7 @@ type Unit = "minute" | "heartbeat" | "pod";
 const BOUNDS: Record<Unit, Counts> = {
   minute: { requests: 60, storeWrites: 60, watchEvents: 60, timers: 80 },
   heartbeat: { requests: 1, storeWrites: 1, watchEvents: 1, timers: 0 },
-  pod: { requests: 7.2, storeWrites: 7.5, watchEvents: 11, timers: 0.5 },
+  pod: { requests: 7.1, storeWrites: 7.4, watchEvents: 10.8, timers: 0.5 },
 };
 const MINUTE_MS = 60_000;
 const HEARTBEATS_PER_MINUTE = 6;
