@@ -1,5 +1,6 @@
 // @ts-check
 /** `npm run bench -- scale`: a cluster of `sagong start` with many nodes and pods, alone or beside the original. */
+import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { bundleProgram } from "../build/bundled-program.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
@@ -56,6 +57,8 @@ if (flags.before !== undefined && programIn(flags.before) === undefined)
 for (const name of ["kube-apiserver", "kube-controller-manager", "kube-scheduler"])
   if (flags.original !== undefined && !existsSync(`${flags.original}/${name}`))
     exitWithUsageError(`--original=${flags.original}: expected a folder with ${name}`);
+if (flags.original !== undefined && spawnSync(flags.etcd, ["--version"]).status !== 0)
+  exitWithUsageError(`--etcd=${flags.etcd}: expected a program that answers --version`);
 prepare();
 // Users run the bundle, which needs less memory than the build.
 await bundleProgram();

@@ -15,7 +15,7 @@ export function watchBusiestThread(pids) {
     Math.max(...pids.flatMap(threadMicros).map(([id, micros]) => micros - (before.get(id) ?? 0)));
 }
 
-/** How often the process's threads have gone to sleep, and so have woken up. @param {number} pid */
+/** Sums the voluntary context switches of the process's threads. @param {number} pid */
 export function countWakeUps(pid) {
   return readThreads(pid, "status")
     .map(([, text]) => Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(text)?.[1]))
