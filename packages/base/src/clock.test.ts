@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { delay, VirtualClock } from "./clock.js";
+import { delay, untilNextPeriod, VirtualClock } from "./clock.js";
 
 describe("VirtualClock", () => {
   it("advance() runs callbacks by due time, and in scheduling order if times are equal", () => {
@@ -24,4 +24,12 @@ describe("VirtualClock", () => {
     await expect(waiting).rejects.toThrow("stopped");
     expect(clock.nextAtMs()).toBeUndefined();
   });
+});
+
+it.each([
+  [0, 1_000],
+  [400, 600],
+  [998, 1_002],
+])("untilNextPeriod() at %i ms waits %i ms, so an early timer does not fire twice", (atMs, ms) => {
+  expect(untilNextPeriod(new VirtualClock(atMs), 1_000)).toBe(ms);
 });

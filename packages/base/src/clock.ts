@@ -107,6 +107,17 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignalLike): 
   return delay(clock, delayMs, signal).catch(() => {});
 }
 
+/** A timer may fire this much too early, measured by the wall clock. */
+const EARLY_MS = 5;
+
+/**
+ * Returns the time until the wall clock shows the next multiple of `periodMs`. Periodic work that
+ * waits this long wakes up together, in all components of a machine.
+ */
+export function untilNextPeriod(clock: Clock, periodMs: number): number {
+  return periodMs + EARLY_MS - ((clock.wallMs() + EARLY_MS) % periodMs);
+}
+
 /** The part of the platform's AbortSignal that `delay` uses. Pure projects do not see the whole type. */
 export interface AbortSignalLike {
   readonly aborted: boolean;

@@ -16,6 +16,7 @@ export {
   delay,
   sleep,
   type Timer,
+  untilNextPeriod,
   VirtualClock,
 } from "./clock.js";
 export { anySignal } from "./any-signal.js";

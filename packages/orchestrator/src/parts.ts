@@ -100,7 +100,7 @@ export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";
 export { stopCluster, waitForClusterReady } from "./run/cluster-process.js";
 export { type CommandContext, commandContext } from "./run/command-context.js";
 export { DiskWatch } from "./run/disk-watch.js";
-export { hasSpaceAlarm } from "./run/has-space-alarm.js";
+export { SpaceAlarm } from "./run/space-alarm.js";
 export { missingForImages, requireImages } from "./run/node-namespaces.js";
 export { checkLimits } from "./run/check-limits.js";
 export { checkNamespaceFlags, checkPodNetworks, needsUserNamespace } from "./run/pod-networks.js";

@@ -8,7 +8,14 @@
  * also ends the history of objects, which a full store cannot record. The history stays if other files
  * have filled the disk, because compaction would not help.
  */
-import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
+import {
+  type Clock,
+  errorText,
+  type Logger,
+  TaskGroup,
+  type Timer,
+  untilNextPeriod,
+} from "@sagong/base";
 import { AlarmType, type EtcdClient, findShortage } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 
@@ -84,7 +91,8 @@ export class Compactor {
   }
 
   #scheduleSpaceCheck(): void {
-    this.#spaceTimer = this.#dependencies.clock.schedule(SPACE_LOOK_MS, () => {
+    const { clock } = this.#dependencies;
+    this.#spaceTimer = clock.schedule(untilNextPeriod(clock, SPACE_LOOK_MS), () => {
       this.#tasks.run("make room", () => this.#compactIfFull());
       this.#scheduleSpaceCheck();
     });

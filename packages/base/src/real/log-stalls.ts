@@ -1,10 +1,13 @@
 /** Logs stalls of the event loop, with figures that tell a busy machine from a busy process. */
 import { readFileSync } from "node:fs";
-import type { Clock } from "../clock.js";
+import { type Clock, untilNextPeriod } from "../clock.js";
 import type { Logger } from "../logger.js";
 import { backgroundClock } from "./real-clock.js";
 
 const CHECK_MS = 500;
+/** The interval for a process that has used less than `QUIET_SHARE` of a processor. */
+const QUIET_CHECK_MS = 1_000;
+const QUIET_SHARE = 0.05;
 /** The store's default election timeout. Shorter stalls make no request fail. */
 const STALL_MS_MIN = 1_000;
 /** Nanoseconds that the main thread has run, and has waited for a processor. */
@@ -23,12 +26,13 @@ export function logStalls(
 ): () => void {
   let checkedMs = clock.monotonicMs();
   let before = readTimes();
-  let timer = clock.schedule(CHECK_MS, check);
+  let waitMs = CHECK_MS;
+  let timer = clock.schedule(waitMs, check);
   return () => timer.cancel();
 
   function check(): void {
     const nowMs = clock.monotonicMs();
-    const stalledMs = Math.round(nowMs - checkedMs - CHECK_MS);
+    const stalledMs = Math.round(nowMs - checkedMs - waitMs);
     const after = readTimes();
     if (stalledMs >= STALL_MS_MIN) {
       logger.warn("the event loop has stalled", {
@@ -37,9 +41,12 @@ export function logStalls(
         cpuWaitMs: before && after && Math.round(after.cpuWaitMs - before.cpuWaitMs),
       });
     }
+    const usedMs = (after?.cpuMs ?? 0) - (before?.cpuMs ?? 0);
+    const isQuiet = usedMs < QUIET_SHARE * (nowMs - checkedMs);
     checkedMs = nowMs;
     before = after;
-    timer = clock.schedule(CHECK_MS, check);
+    waitMs = untilNextPeriod(clock, isQuiet ? QUIET_CHECK_MS : CHECK_MS);
+    timer = clock.schedule(waitMs, check);
   }
 }
 

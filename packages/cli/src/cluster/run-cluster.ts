@@ -22,7 +22,7 @@ import {
   type CommandContext,
   DiskWatch,
   explainDiskError,
-  hasSpaceAlarm,
+  SpaceAlarm,
   MachineRemovedError,
   markReady,
   markStopping,
@@ -63,12 +63,13 @@ export async function runCluster(
   let isReady = false;
   let podCheck: PodCheckWatch | undefined;
   const ended = new AbortController();
+  const alarm = new SpaceAlarm(layout, clock);
   const disk = new DiskWatch({
     dataDir: layout.dataDir,
     members: layout.members.length,
     clock,
     say: progress.say,
-    hasSpaceAlarm: async () => isReady && (await hasSpaceAlarm(layout, { clock })),
+    hasSpaceAlarm: async () => isReady && (await alarm.isRaised()),
   });
   try {
     await disk.start();
@@ -114,6 +115,7 @@ export async function runCluster(
   } finally {
     ended.abort(new Error("the cluster has stopped"));
     disk.close();
+    await alarm.close();
   }
 }
 

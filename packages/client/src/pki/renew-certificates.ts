@@ -2,7 +2,7 @@
  * Renews certificates by reopening their folder periodically. Opening the folder renews any
  * certificate that will expire soon.
  */
-import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, untilNextPeriod } from "@sagong/base";
 
 /** `openPki()` renews certificates a month before they expire, so a longer interval would also be sufficient. */
 const LOOK_MS = 43_200_000;
@@ -22,7 +22,7 @@ export function renewCertificates(
     let waitMs = everyMs;
     let openedAtMs = clock.wallMs();
     for (;;) {
-      await sleep(clock, DATE_POLL_MS, signal);
+      await sleep(clock, untilNextPeriod(clock, DATE_POLL_MS), signal);
       if (signal.aborted) return;
       if (Math.abs(clock.wallMs() - openedAtMs) < waitMs) continue;
       openedAtMs = clock.wallMs();

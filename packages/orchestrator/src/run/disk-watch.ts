@@ -11,6 +11,7 @@ import {
   bytesNeededToResume,
   reserveBytesOf,
   type Timer,
+  untilNextPeriod,
 } from "@sagong/base";
 import { diskSpace as systemRoomOf } from "@sagong/base/real";
 import { type ClusterFolder, isClusterDataLost, whyRestartUnsafe } from "../layout/lost-members.js";
@@ -104,7 +105,7 @@ export class DiskWatch {
     } catch (error) {
       say(`Cannot check the disk of ${dataDir}: ${errorText(error)}`);
     }
-    this.#timer = clock.schedule(CHECK_MS, () => void this.#check());
+    this.#timer = clock.schedule(untilNextPeriod(clock, CHECK_MS), () => void this.#check());
   }
 
   #end(): void {

@@ -8,7 +8,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
-import type { Clock, Logger, Random, Timer } from "@sagong/base";
+import { type Clock, type Logger, type Random, type Timer, untilNextPeriod } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import { type PodCgroups, readGroup } from "./cgroups/pod-cgroups.js";
 import { ContainerTable, newRuntimeId } from "./container-table.js";
@@ -195,10 +195,15 @@ export abstract class LocalRuntime<C extends LocalContainer> {
     await Promise.all(this.containers.all.map((container) => this.check(container)));
   }
 
+  /** Polls the containers for as long as there are any. */
   protected scheduleRelist(): void {
-    if (this.closing.signal.aborted) return;
-    this.#nextRelist = this.#clock.schedule(this.#options.relistMs, () => {
-      void this.checkAll().finally(() => this.scheduleRelist());
+    if (this.closing.signal.aborted || this.#nextRelist || this.containers.all.length === 0) return;
+    const delayMs = untilNextPeriod(this.#clock, this.#options.relistMs);
+    this.#nextRelist = this.#clock.schedule(delayMs, () => {
+      void this.checkAll().finally(() => {
+        this.#nextRelist = undefined;
+        this.scheduleRelist();
+      });
     });
   }
 

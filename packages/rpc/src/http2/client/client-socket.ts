@@ -292,21 +292,23 @@ export class ClientSocket {
 
   /** Pings a server that is silent for too long while calls are open. */
   #scheduleKeepalive(): void {
-    const { silenceMs, answerMs } = this.#timeouts;
+    const { silenceMs } = this.#timeouts;
     const silentMs = this.#clock.monotonicMs() - this.#lastReadMs;
-    this.#setTimer(Math.max(silenceMs - silentMs, 0), () => {
+    this.#setTimer(Math.max(Math.ceil(silenceMs - silentMs), 0), () => this.#pingIfSilent());
+  }
+
+  #pingIfSilent(): void {
+    const { silenceMs, answerMs } = this.#timeouts;
+    this.#timer = undefined;
+    if (this.#calls.size === 0) return;
+    if (this.#clock.monotonicMs() - this.#lastReadMs < silenceMs) return this.#scheduleKeepalive();
+    this.#isPinged = true;
+    this.#connection.ping(KEEPALIVE_PING);
+    this.wake();
+    this.#setTimer(answerMs, () => {
+      if (!this.#isPinged) return this.#pingIfSilent();
       this.#timer = undefined;
-      if (this.#calls.size === 0) return;
-      if (this.#clock.monotonicMs() - this.#lastReadMs < silenceMs)
-        return this.#scheduleKeepalive();
-      this.#isPinged = true;
-      this.#connection.ping(KEEPALIVE_PING);
-      this.wake();
-      this.#setTimer(answerMs, () => {
-        this.#timer = undefined;
-        if (this.#isPinged) this.#destroy(`no answer to a PING within ${answerMs} ms`);
-        else if (this.#calls.size > 0) this.#scheduleKeepalive();
-      });
+      this.#destroy(`no answer to a PING within ${answerMs} ms`);
     });
   }
 

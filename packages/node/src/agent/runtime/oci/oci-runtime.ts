@@ -268,6 +268,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     const container = OciContainer.create(folder, mounted, this.#containerDependencies());
     addContainerGroup(folder, { podFolder, id, limits: config.limits });
     this.containers.set(id, container);
+    this.scheduleRelist();
     return id;
   }
 

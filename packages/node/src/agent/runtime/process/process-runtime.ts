@@ -227,6 +227,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     this.podGroups?.addPod(podFolder, sandbox.config);
     addContainerGroup(container.folder, { podFolder, id, limits: config.limits });
     this.containers.set(id, container);
+    this.scheduleRelist();
     return id;
   }
 
