@@ -76,6 +76,8 @@ export interface BlockMove {
 }
 
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
+/** A measured size holds this long without a write. LevelDB also merges tables by itself. */
+const MEASURED_MS = 10_000;
 /** While puts are refused, a block file is copied if less than this share of it is live. */
 const SHORT_LIVE_SHARE = 7 / 8;
 /** Maximum number of pairs that one read of an iterator fetches. */
@@ -107,6 +109,9 @@ export class DatabaseFolder {
   /** The blocks that have changed during the count, which still sees their old references. */
   readonly #changedUncounted = new Set<string>();
   #hasWritten = false;
+  /** Number of finished writes and compactions. */
+  #changes = 0;
+  #measured: { changes: number; atMs: number; bytes: number } | undefined;
   /** Size of the derived pairs in LevelDB's log. */
   #derivedLogBytes = 0;
   /** The last size of LevelDB's tables, with and without derived pairs. Tables seldom change. */
@@ -341,6 +346,7 @@ export class DatabaseFolder {
     // LevelDB does not sync an empty batch.
     if (this.#staged.size === 0 && sync) batch.put(SYNC_KEY, SYNC_KEY);
     await batch.write({ sync });
+    this.#changes++;
     this.#derivedLogBytes += derivedBytes;
     this.#place.space?.recordWrite(this.#staged.bytes);
     this.#staged.clear();
@@ -351,7 +357,16 @@ export class DatabaseFolder {
   // ── Space ────────────────────────────────────────────────────────────────────────────────────
 
   /** Size without the derived data. */
-  async sizeBytes(): Promise<number> {
+  async sizeBytes(nowMs: number): Promise<number> {
+    let known = this.#measured;
+    if (known?.changes !== this.#changes || nowMs - known.atMs >= MEASURED_MS) {
+      known = { changes: this.#changes, atMs: nowMs, bytes: await this.#measureDatabase() };
+      this.#measured = known;
+    }
+    return known.bytes + this.blockFileBytes;
+  }
+
+  async #measureDatabase(): Promise<number> {
     const { databases, dir } = this.#place;
     const allBytes = await this.tableBytes();
     if (allBytes !== this.#tables.allBytes) {
@@ -366,7 +381,7 @@ export class DatabaseFolder {
       };
     }
     const logBytes = (await databases.logBytes(dir)) - this.#derivedLogBytes;
-    return Math.max(0, this.#tables.ownBytes) + Math.max(0, logBytes) + this.blockFileBytes;
+    return Math.max(0, this.#tables.ownBytes) + Math.max(0, logBytes);
   }
 
   get blockFileBytes(): number {
@@ -377,6 +392,7 @@ export class DatabaseFolder {
   async compactRange(first: Uint8Array, last: Uint8Array): Promise<void> {
     const movedBytes = this.#derivedLogBytes;
     await this.db.compactRange(first, last);
+    this.#changes++;
     this.#derivedLogBytes -= movedBytes;
   }
 

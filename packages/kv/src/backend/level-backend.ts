@@ -260,7 +260,7 @@ export class LevelBackend implements StateMedium {
 
   /** Approximate size of LevelDB's tables, its log, the block files and the waiting writes. */
   async sizeBytes(): Promise<number> {
-    return (await this.#folder.sizeBytes()) + this.#pendingBytes;
+    return (await this.#folder.sizeBytes(this.#options.clock.monotonicMs())) + this.#pendingBytes;
   }
 
   /**

@@ -14,8 +14,8 @@
  * locks its folder. This is an advisory lock on the open file. The kernel releases it when the
  * process ends for any reason.
  */
-import { existsSync } from "node:fs";
-import { open, readFile, stat, statfs } from "node:fs/promises";
+import { existsSync, statfsSync, statSync } from "node:fs";
+import { open, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorText, hasCode, reserveBytesOf } from "@sagong/base";
 import { diskSpace, makeFolders, renamePath, syncFolder } from "@sagong/base/real";
@@ -160,8 +160,9 @@ function freeReserves(disk: DiskMeasurement): number {
  */
 async function measureDiskSpace(root: string, needed: readonly string[]): Promise<DiskMeasurement> {
   try {
-    const [room] = await Promise.all([statfs(root), ...needed.map(requireExists)]);
-    const { bavail, bfree, blocks, bsize } = room;
+    // The kernel answers from memory. Another thread would add two wake-ups to each call.
+    for (const path of needed) statSync(path);
+    const { bavail, bfree, blocks, bsize } = statfsSync(root);
     const rootBlocks = bfree - bavail - Math.min(INTERNAL_BLOCKS_MAX, Math.ceil(blocks / 40));
     const privilegedBytes = process.geteuid?.() === 0 ? Math.max(0, rootBlocks) * bsize : 0;
     return { freeBytes: bavail * bsize, totalBytes: blocks * bsize, privilegedBytes };
@@ -172,10 +173,6 @@ async function measureDiskSpace(root: string, needed: readonly string[]): Promis
       { cause: error },
     );
   }
-}
-
-async function requireExists(path: string): Promise<void> {
-  await stat(path);
 }
 
 export function isLocked(error: unknown): boolean {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { registerEventLoopLag } from "./event-loop-lag.js";
 import { MetricsRegistry } from "@sagong/base";
 
-const STALL_MS = 60;
+const STALL_MS = 250;
 
 function gauges(registry: MetricsRegistry): Record<string, number> {
   const samples = registry.render().matchAll(/^nodejs_eventloop_lag_(\w+)_seconds (\S+)$/gm);
@@ -10,7 +10,7 @@ function gauges(registry: MetricsRegistry): Record<string, number> {
 }
 
 async function waitTurns(count: number): Promise<void> {
-  for (let i = 0; i < count; i++) await new Promise((resolve) => setTimeout(resolve, 11));
+  for (let i = 0; i < count; i++) await new Promise((resolve) => setTimeout(resolve, 101));
 }
 
 describe("registerEventLoopLag()", () => {
@@ -23,7 +23,7 @@ describe("registerEventLoopLag()", () => {
     await waitTurns(3);
     const stalled = gauges(registry);
     expect(Object.keys(stalled)).toEqual(["max", "p50", "p99"]);
-    expect(stalled["max"]).toBeGreaterThan((STALL_MS - 11) / 1_000);
+    expect(stalled["max"]).toBeGreaterThan((STALL_MS - 101) / 1_000);
     expect(stalled["p99"]).toBeLessThanOrEqual(stalled["max"] ?? 0);
     // No lag was recorded since the last reading, so a busy machine cannot affect this check.
     expect(gauges(registry)["max"]).toBeLessThan(stalled["max"] ?? 0);

@@ -9,13 +9,16 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { MetricsRegistry } from "@sagong/base";
 
-/** Measurement interval. 100 wake-ups per second take about a thousandth of a core. */
-const RESOLUTION_MS = 10;
+/** Node 26.10 measures each turn of the loop. Older versions need a timer, which wakes up an idle member. */
+const [MAJOR = 0, MINOR = 0] = process.versions.node.split(".").map(Number);
+const MEASURES_TURNS = MAJOR > 26 || (MAJOR === 26 && MINOR >= 10);
+const TIMER_MS = 100;
 const NANOS_PER_MS = 1e6;
 
 /** Measures the event loop until the returned function is called. */
 export function registerEventLoopLag(registry: MetricsRegistry): () => void {
-  const histogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+  const options = { resolution: TIMER_MS, samplePerIteration: MEASURES_TURNS };
+  const histogram = monitorEventLoopDelay(options);
   histogram.enable();
   let last = { max: 0, p50: 0, p99: 0 };
   const gauge = (which: string, help: string, value: () => number): void =>
@@ -34,9 +37,7 @@ export function registerEventLoopLag(registry: MetricsRegistry): () => void {
   return () => void histogram.disable();
 }
 
-/**
- * Node records the whole time between two measurements. The lag is that time minus the interval.
- */
+/** With a timer, Node records the whole time between two measurements, including the interval. */
 function lagSeconds(nanos: number): number {
-  return Math.max(0, nanos / NANOS_PER_MS - RESOLUTION_MS) / 1_000;
+  return Math.max(0, nanos / NANOS_PER_MS - (MEASURES_TURNS ? 0 : TIMER_MS)) / 1_000;
 }

@@ -72,7 +72,7 @@ describe("LeaseExpiry", () => {
     lessor.grant(7n, 5, clock.monotonicMs());
     clock.advance(4_500);
     expect(revoked).toEqual([]);
-    clock.advance(500);
+    clock.advance(501);
     expect(revoked).toEqual([{ id: 7n, term: 2 }]);
   });
 
@@ -111,7 +111,7 @@ describe("LeaseExpiry", () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     for (let id = 1n; id <= 40n; id++) lessor.grant(id, 1, clock.monotonicMs());
-    clock.advance(1_000);
+    clock.advance(1_001);
     expect(revoked).toHaveLength(16);
     for (let i = 0; i < 10; i++) await settle();
     expect(revoked).toHaveLength(40);
@@ -121,7 +121,7 @@ describe("LeaseExpiry", () => {
     const { clock, lessor, revoked, become } = setup({ revokeFails: true });
     await become("leader", 2);
     lessor.grant(7n, 1, clock.monotonicMs());
-    clock.advance(1_000);
+    clock.advance(1_001);
     await settle();
     clock.advance(500);
     expect(revoked).toHaveLength(2);
@@ -173,7 +173,7 @@ describe("LeaseExpiry", () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     for (let id = 1n; id <= 17n; id++) lessor.grant(id, 1, clock.monotonicMs());
-    clock.advance(1_000);
+    clock.advance(1_001);
     lessor.revoke(17n);
     lessor.grant(17n, 60, clock.monotonicMs());
     await settle();

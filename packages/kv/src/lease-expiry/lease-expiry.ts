@@ -51,7 +51,7 @@ interface LeaseTimes {
   readonly keys: readonly Uint8Array[];
 }
 
-/** Interval at which the leader looks for expired leases, as in etcd. */
+/** The leader looks for expired leases at most this often. etcd always has this interval. */
 const EXPIRY_CHECK_MS = 500;
 /** Together with the interval, this allows 1,000 revocations per second, as in etcd. */
 const REVOCATIONS_PER_CHECK = 500;
@@ -67,6 +67,8 @@ export class LeaseExpiry {
   readonly #queue: bigint[] = [];
   readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
+  /** The time for which the timer is set. */
+  #checkMs = Number.POSITIVE_INFINITY;
   /** The term in which this member is the leader and has promoted its lessor. */
   #leadingTerm: number | undefined;
   #checkpoints: LeaseCheckpoints | undefined;
@@ -76,7 +78,7 @@ export class LeaseExpiry {
     this.#options = options;
     this.#unsubscribe = options.raft.onLeaderChange((status) => this.#onStatusChange(status));
     this.#onStatusChange(options.raft.status());
-    this.#scheduleCheck();
+    options.lessor.onGranted = (expiresMs) => this.#scheduleCheck(expiresMs);
   }
 
   /** Whether this member answers renewals itself. */
@@ -192,13 +194,22 @@ export class LeaseExpiry {
     );
     this.#checkpoints?.close();
     this.#checkpoints = this.#options.startCheckpoints?.(term);
+    this.#scheduleCheck(lessor.firstExpiryMs());
     logger.debug("this member manages the leases now", { term, leases: lessor.size });
   }
 
-  #scheduleCheck(): void {
-    this.#timer = this.#options.clock.schedule(EXPIRY_CHECK_MS, () => {
+  /** Sets the timer for a lease that expires at `expiresMs`, unless the timer fires earlier. */
+  #scheduleCheck(expiresMs: number): void {
+    if (this.#closed || expiresMs >= this.#checkMs) return;
+    const { clock, lessor } = this.#options;
+    this.#timer?.cancel();
+    this.#checkMs = expiresMs;
+    // Node's timers may fire up to a millisecond early.
+    const delayMs = Math.max(Math.ceil(expiresMs - clock.monotonicMs()) + 1, EXPIRY_CHECK_MS);
+    this.#timer = clock.schedule(delayMs, () => {
+      this.#checkMs = Number.POSITIVE_INFINITY;
       this.#checkExpiries();
-      if (!this.#closed) this.#scheduleCheck();
+      this.#scheduleCheck(lessor.firstExpiryMs());
     });
   }
 

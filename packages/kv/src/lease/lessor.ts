@@ -24,6 +24,8 @@ export class Lessor {
   #isLeader = false;
   /** Number of renewals by this member, for metrics. */
   renewals = 0;
+  /** Called with the expiry time of each new lease. */
+  onGranted: ((expiresMs: number) => void) | undefined;
   #check = 0;
   /** The applied index of the database from which leases were loaded. */
   loadedIndex = 0;
@@ -72,6 +74,7 @@ export class Lessor {
     };
     this.#leases.set(id, lease);
     this.#check = (this.#check ^ checksumOf(lease)) >>> 0;
+    this.onGranted?.(expiresMs);
     return lease;
   }
 
@@ -136,6 +139,13 @@ export class Lessor {
       .toSorted((a, b) => a.expiresMs - b.expiresMs)
       .slice(0, limit)
       .map(({ id }) => id);
+  }
+
+  /** Returns the earliest expiry time. Returns Infinity if there is no lease, or this member is not the leader. */
+  firstExpiryMs(): number {
+    let firstMs = Number.POSITIVE_INFINITY;
+    for (const { expiresMs } of this.#leases.values()) firstMs = Math.min(firstMs, expiresMs);
+    return firstMs;
   }
 
   dropCheckpointsBefore(term: number): void {

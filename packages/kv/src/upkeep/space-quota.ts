@@ -16,6 +16,7 @@ import {
   bytesNeededToResume,
   reserveBytesOf,
   type Timer,
+  untilNextPeriod,
 } from "@sagong/base";
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { Shortage } from "../errors/space-shortage.js";
@@ -253,7 +254,8 @@ export class Quota {
 
   #schedule(): void {
     if (this.#closed) return;
-    this.#timer = this.#options.clock.schedule(MEASURE_MS, () => {
+    const { clock } = this.#options;
+    this.#timer = clock.schedule(untilNextPeriod(clock, MEASURE_MS), () => {
       void this.#measure().then(() => this.#schedule());
     });
   }

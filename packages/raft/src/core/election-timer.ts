@@ -57,6 +57,12 @@ export class ElectionTimer {
     return !this.#suspected && this.#elapsed < this.#config.electionTicks;
   }
 
+  /** The ticks that may be counted at once. A paused member then still has time to read its heartbeats. */
+  get quietTicks(): number {
+    if (this.#suspected) return 1;
+    return Math.max(1, this.#config.electionTicks - SHORT_WAIT_TICKS - 1 - this.#elapsed);
+  }
+
   tick(): void {
     this.#elapsed++;
   }

@@ -21,6 +21,10 @@ export interface LeadingMember extends Leader {
   stepDown(successor?: NodeId): void;
 }
 
+/** Limits of the pause between a quiet leader's heartbeats: in ticks, and per election timeout. */
+const QUIET_TICKS_MAX = 3;
+const HEARTBEATS_MIN = 3;
+
 const REFUSALS = {
   "no-leader": "there is no leader to propose to",
   "transferring-leadership": "leadership is being handed over",
@@ -76,7 +80,7 @@ export class Leadership {
    * Advances the heartbeat timer and the deadline by which a majority must answer (§5.2, thesis
    * §6.2).
    */
-  tick(): void {
+  tick(isSlept: boolean): void {
     const { config } = this.#member;
     this.replication.tick();
     this.#heartbeatElapsed++;
@@ -89,10 +93,21 @@ export class Leadership {
     if (this.#resignation.needsProbe && this.refusalOf(0) === undefined) {
       this.propose([new Uint8Array(0)]);
     }
-    if (this.#heartbeatElapsed >= config.heartbeatTicks) {
+    if (!isSlept && this.#heartbeatElapsed >= config.heartbeatTicks) {
       this.#heartbeatElapsed = 0;
       this.reads.broadcastHeartbeat();
     }
+  }
+
+  /** A leader with nothing to do needs fewer heartbeats, as long as every follower answers them. */
+  get quietTicks(): number {
+    const { config, log } = this.#member;
+    const ticks = Math.min(QUIET_TICKS_MAX, Math.floor(config.electionTicks / HEARTBEATS_MIN));
+    if (log.committed < log.lastIndex || this.#transferTarget !== undefined) return 1;
+    for (const { state, match, silentTicks } of this.replication.progress.values()) {
+      if (state !== "replicate" || match < log.lastIndex || silentTicks > ticks) return 1;
+    }
+    return Math.max(1, ticks);
   }
 
   // ── Proposals and membership ─────────────────────────────────────────────────────────────────

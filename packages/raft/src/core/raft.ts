@@ -148,17 +148,24 @@ export class Raft {
     return reason;
   }
 
-  tick(): void {
+  /** `isSlept` marks a tick that the owner counts late. Such a tick sends no heartbeat. */
+  tick(isSlept = false): void {
     // Votes and vote requests wait for the disk, so time spent waiting for the disk does not count.
     // A member whose disk hangs thus starts no election, and members with slow disks have time to
     // finish an election.
     if (this.role !== "leader" && isLogSlow(this.diskWaits)) return;
     this.#electionTimer.tick();
-    if (this.role === "leader") return this.#leadership.tick();
+    if (this.role === "leader") return this.#leadership.tick(isSlept);
     if (this.#electionTimer.isDue) {
       this.#electionTimer.restart();
       this.#campaign(this.config.preVote === false ? "vote" : "pre-vote");
     }
+  }
+
+  /** The ticks until the next one that must be on time, unless something happens before. At least 1. */
+  get quietTicks(): number {
+    if (this.role === "leader") return this.#leadership.quietTicks;
+    return this.leader === undefined ? 1 : this.#electionTimer.quietTicks;
   }
 
   /** Starts an election now, without waiting for the timeout. */

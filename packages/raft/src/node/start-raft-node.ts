@@ -85,7 +85,7 @@ class Node implements RaftNode, MemberHost {
   readonly #closing = new AbortController();
   /** The last message of each peer, kept while this member does not take part yet. */
   #earlyMessages: Map<NodeId, Message> | undefined;
-  readonly #ticker = new Ticker(this, (count) => this.#tick(count));
+  readonly #ticker = new Ticker(this, this.#diskWatch, () => this.#runPass());
   #isStopped = false;
 
   constructor(
@@ -142,7 +142,9 @@ class Node implements RaftNode, MemberHost {
       removed: () => {
         for (const listener of this.#removalListeners) listener();
       },
+      streamEnded: () => this.#ticker.stayAwake(),
       unreachable: (peer) => {
+        this.#ticker.stayAwake();
         const reconnectMs = this.dependencies.transport.reconnectMs?.(peer) ?? 0;
         this.raw.raft.reportUnreachable(peer, Math.floor(reconnectMs / this.options.heartbeatMs));
         // A peer still counts as reachable if a full queue has dropped a message.
@@ -234,6 +236,7 @@ class Node implements RaftNode, MemberHost {
       clock,
       timeoutMs: this.options.electionMs,
     });
+    this.#ticker.catchUp();
     this.raw.raft.transferLeadership(target);
     this.wake();
     await taken;
@@ -301,6 +304,7 @@ class Node implements RaftNode, MemberHost {
   /** One pass: feeds collected proposals, sends messages, starts the disk if it is idle, and applies entries. */
   #runPass(): void {
     if (this.#isStopped) return;
+    this.#ticker.catchUp();
     this.#reads.sendRequest((context) => this.raw.readIndex(context));
     this.raw.holdsCommit = this.#notices.areHeld;
     this.#feedProposals();
@@ -320,6 +324,7 @@ class Node implements RaftNode, MemberHost {
     this.#checkLeaderChange();
     this.#apply(isBusy);
     this.#compaction.maybeCompact();
+    this.#ticker.wakeIfBusy();
   }
 
   /**
@@ -407,6 +412,7 @@ class Node implements RaftNode, MemberHost {
     if (this.#earlyMessages) return void this.#earlyMessages.set(message.from, message);
     if (this.#isStopped || this.#snapshots.isInstalling) return;
     this.guard(() => {
+      this.#ticker.catchUp();
       if (message.kind === "propose") return this.#queueForwarded(message);
       // Drop the append. The leader sends the entries again, as after a lost message.
       if (message.kind === "append" && this.#diskWatch.isStateFull) return;
@@ -453,14 +459,6 @@ class Node implements RaftNode, MemberHost {
       ...(resigned && { resigned }),
     });
     this.#leaderWatch.notify(status);
-  }
-
-  #tick(count: number): void {
-    for (let i = 0; i < count; i++) {
-      this.#diskWatch.tick();
-      this.raw.tick();
-    }
-    this.#runPass();
   }
 
   #hardState(): HardState {

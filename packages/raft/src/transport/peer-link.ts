@@ -42,10 +42,10 @@ interface PeerLinkDependencies {
   readonly onRoundTrip: (seconds: number) => void;
 }
 
-/** Milliseconds between measurements of the round-trip time. */
+/** The longest round trip that is measured. */
 const PROBE_MS = 5_000;
-/** The first measurements follow each other sooner, because a peer that starts answers slowly. */
-const PROBES: BackoffPolicy = { firstMs: 250, maxMs: PROBE_MS };
+/** Pauses between measurements. The first ones are short, because a peer that starts answers slowly. */
+const PROBES: BackoffPolicy = { firstMs: 250, maxMs: 30_000 };
 /** Pauses between attempts. They stay short: the next election needs a returning peer, and an attempt is cheap. */
 const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 /**

@@ -271,6 +271,7 @@ export class RpcTransport implements Transport {
         this.#checkCluster(clusterId);
         checkFormat(format);
         call.admit?.();
+        call.signal.addEventListener("abort", () => this.#receiver?.streamEnded?.());
         if (!this.#receiver?.isRemoved(from)) this.#connectUnknownPeer({ nodeId: from, url });
         first = false;
         const removed = this.#receiver?.mayLeave(from) ?? false;

@@ -40,6 +40,8 @@ export interface TransportReceiver {
   receiveSnapshot(snapshot: IncomingSnapshot): Promise<void>;
   /** Called when messages to that peer are being lost. */
   unreachable(peer: NodeId): void;
+  /** Called when a stream of messages from a peer has ended. */
+  streamEnded?(): void;
   /** Called when messages to that peer go through again. */
   reachable(peer: NodeId): void;
   /** Whether that member was removed from the group. Its messages are then ignored. */

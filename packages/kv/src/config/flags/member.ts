@@ -132,7 +132,7 @@ export const MEMBER: FlagGroup<MemberFlags, MemberConfig> = {
     "heartbeat-interval": {
       kind: NATURAL,
       default: String(STORE_DEFAULTS.heartbeatIntervalMs),
-      help: "Milliseconds between heartbeats of the leader.",
+      help: "Milliseconds between heartbeats of the leader. An idle leader may skip two of three.",
     },
     "election-timeout": {
       kind: NATURAL,
