@@ -26,7 +26,7 @@ type Unit = "minute" | "heartbeat" | "pod";
 
 /** Lower a bound when a change saves work. `timers` are those of the controllers and the scheduler. */
 const BOUNDS: Record<Unit, Counts> = {
-  minute: { requests: 60, storeWrites: 60, watchEvents: 60, timers: 80 },
+  minute: { requests: 24, storeWrites: 24, watchEvents: 24, timers: 44 },
   heartbeat: { requests: 1, storeWrites: 1, watchEvents: 1, timers: 0 },
   pod: { requests: 7.1, storeWrites: 7.4, watchEvents: 10.8, timers: 0.5 },
 };

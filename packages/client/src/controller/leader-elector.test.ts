@@ -129,7 +129,7 @@ describe("LeaderElector", () => {
       a.reach = reach;
       const cutMs = clock.monotonicMs();
       await advanceClockUntil(clock, () => !a.leads);
-      expect(clock.monotonicMs() - cutMs).toBeLessThanOrEqual(10_000);
+      expect(clock.monotonicMs() - cutMs).toBeLessThanOrEqual(12_000);
       expect(b.leads).toBe(false);
       await advanceClockUntil(clock, () => b.leads);
       expect(clock.monotonicMs() - cutMs).toBeLessThanOrEqual(18_000);

@@ -1,13 +1,13 @@
 /**
- * Elects one of several instances by a Lease. The times are those of client-go's leaderelection:
- * the lease lasts 15 s, is renewed every 2 s, and the leader gives up after 10 s without success.
+ * Elects one of several instances by a Lease. The lease lasts 15 s, and the leader gives up 12 s
+ * after its last renewal, as with client-go. It renews every 5 s, and retries after 2 s.
  * The other instances watch the lease, and take it when it is released or has not changed for its
  * duration.
  *
  *   waiting ──lease is free, ours, or unchanged for its duration──▶ leading
- *      ▲──── another holds it, or 10 s since the start of the last renewal ────┘
+ *      ▲──── another holds it, or 12 s since the start of the last renewal ────┘
  *
- * L1 There is never more than one leader. The leader stops 5 s before another instance may take the
+ * L1 There is never more than one leader. The leader stops 3 s before another instance may take the
  *    lease, even if its calls to the server still hang.
  * L2 `onStart` and `onStop` alternate, and each waits for the previous one. `onWait` is called between
  *    them.
@@ -24,6 +24,7 @@ import {
   TaskGroup,
   type Timer,
   untilAborted,
+  untilNextPeriod,
 } from "@sagong/base";
 import { Informer } from "../informer/informer.js";
 import type { ObjectClient } from "../object-client.js";
@@ -55,9 +56,10 @@ export interface LeaderElectorDependencies {
 }
 
 const NAMESPACE = "kube-system";
-const RENEW_DEADLINE_MS = 10_000;
+const RENEW_MS = 5_000;
+const RENEW_DEADLINE_MS = 12_000;
 /** Timeout of one attempt. A single lost response does not end the leadership. */
-const ATTEMPT_LIMIT_MS = RENEW_DEADLINE_MS / 2;
+const ATTEMPT_LIMIT_MS = 5_000;
 const RETRY_MS = 2_000;
 /**
  * Retry delay until the API server responds for the first time. The normal delay would slow down
@@ -124,6 +126,7 @@ export class LeaderElector {
     let refused: string | undefined;
     while (!signal.aborted) {
       const begunMs = clock.monotonicMs();
+      let pauseMs: number;
       try {
         const version = await this.#withTimeout(ATTEMPT_LIMIT_MS, (limit) =>
           this.#tryAcquireOrRenew(limit),
@@ -135,6 +138,8 @@ export class LeaderElector {
           await this.#waitForLease();
           continue;
         }
+        // Leaders on one machine renew together, so their writes share a sync.
+        pauseMs = this.#lead ? untilNextPeriod(clock, RENEW_MS) : RETRY_MS;
         this.#resetDeadline(begunMs, version);
       } catch (error) {
         const text = errorText(error);
@@ -144,8 +149,9 @@ export class LeaderElector {
           logger.warn("lease cannot be used: retrying", { error: text });
           refused = text;
         } else logger.debug("lease was not renewed", { error: text });
+        pauseMs = begunMs + (reached ? RETRY_MS : FIRST_RETRY_MS) - clock.monotonicMs();
       }
-      await sleep(clock, reached ? RETRY_MS : FIRST_RETRY_MS, signal);
+      await sleep(clock, Math.max(0, pauseMs), signal);
     }
     this.#stopWatching();
     this.#stopLeading();
