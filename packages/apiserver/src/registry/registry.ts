@@ -285,6 +285,12 @@ export class Registry {
     return current;
   }
 
+  /** The version of a kind's last change. Undefined if no cache has read the kind. */
+  lastChangeOf(kind: KindDefinition): number | undefined {
+    const cache = this.#caches.get(cacheKeyOf(kind));
+    return cache?.isReady ? cache.lastChange : undefined;
+  }
+
   /** Whether every watch cache that was started has read its objects. */
   get hasLoadedCaches(): boolean {
     return [...this.#caches.values()].every((cache) => cache.isReady);

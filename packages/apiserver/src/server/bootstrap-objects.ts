@@ -22,7 +22,7 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { defaultClassOf, SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
-import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, untilNextPeriod } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { dayText } from "../authentication/service-account-secret-token.js";
 import type { OpenedFairness } from "../fairness/open-fairness.js";
@@ -39,6 +39,8 @@ export interface BootstrapDependencies {
   readonly client: ObjectClient;
   readonly storage: Storage;
   readonly catalogue: ResourceCatalogue;
+  /** Returns a text that changes with the objects that are checked here. Undefined means unknown. */
+  readonly readVersions: () => string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly server: ServerAddress;
@@ -82,6 +84,8 @@ export class BootstrapObjects {
   readonly #endpoints: ServerEndpoints;
   readonly #ranges: ServiceRangeRepair;
   #rangesRepairedMs = -Infinity;
+  /** The versions and the client CA at the start of the last complete check. */
+  #checked: string | undefined;
   #hasStorageClass = false;
   readonly #finished = new Set<BootstrapStep>();
   #hasLateObjects = false;
@@ -133,31 +137,49 @@ export class BootstrapObjects {
   }
 
   async #run(): Promise<void> {
-    const { clock, logger, client, plain } = this.#dependencies;
+    const { clock, logger } = this.#dependencies;
     const { signal } = this.#closing;
     for (let round = 1; !signal.aborted; round++) {
-      let nextMs = round === 1 ? SETTLING_MS : REPAIR_MS;
+      let nextMs: number;
       try {
-        await this.#ensureObjects();
-        if (!plain) this.#resolveCreated();
-        await this.#endpoints.renew();
-        this.#finished.add("endpoints");
-        await this.#ensureTokenTracking();
-        if (!plain) await this.#ensureStorageClass();
-        await ensureServiceCidr(this.#dependencies);
-        const { authentication } = this.#dependencies;
-        if (authentication) await publishAuthentication(client, authentication, clock.wallMs());
-        this.#finished.add("authentication");
-        this.#resolveCreated();
-        await this.#repairRanges();
-        this.#finished.add("service-ranges");
-        if (round > 1) await this.#ensureLateObjects();
+        if (this.#hasLateObjects) await this.#checkChanged();
+        else await this.#checkAll({ withLate: round > 1 });
+        nextMs = round === 1 ? SETTLING_MS : untilNextPeriod(clock, REPAIR_MS);
       } catch (error) {
         logger.debug("bootstrap objects are being retried", { error: errorText(error) });
         nextMs = RETRY_MS;
       }
       await sleep(clock, nextMs, signal);
     }
+  }
+
+  /** An idle server reads its objects only as often as it repairs the ranges. */
+  async #checkChanged(): Promise<void> {
+    const { clock, readVersions, authentication } = this.#dependencies;
+    const versions = readVersions();
+    const current = versions && `${versions} ${authentication?.clientCa}`;
+    const isDue = clock.monotonicMs() - this.#rangesRepairedMs >= RANGES_INTERVAL_MS;
+    if (current && current === this.#checked && !isDue)
+      return this.#endpoints.renew({ areUnchanged: true });
+    await this.#checkAll({ withLate: true });
+    this.#checked = current;
+  }
+
+  async #checkAll({ withLate }: { readonly withLate: boolean }): Promise<void> {
+    const { clock, client, plain, authentication } = this.#dependencies;
+    await this.#ensureObjects();
+    if (!plain) this.#resolveCreated();
+    await this.#endpoints.renew();
+    this.#finished.add("endpoints");
+    await this.#ensureTokenTracking();
+    if (!plain) await this.#ensureStorageClass();
+    await ensureServiceCidr(this.#dependencies);
+    if (authentication) await publishAuthentication(client, authentication, clock.wallMs());
+    this.#finished.add("authentication");
+    this.#resolveCreated();
+    await this.#repairRanges();
+    this.#finished.add("service-ranges");
+    if (withLate) await this.#ensureLateObjects();
   }
 
   /** Concurrent callers share one run. */

@@ -29,6 +29,8 @@ export interface ServerAddress {
 export class ServerEndpoints {
   readonly #key: string;
   readonly #dependencies: { readonly storage: Storage; readonly client: ObjectClient };
+  /** The port and the addresses that this server has last seen in the endpoints. */
+  #published: string | undefined;
 
   constructor(
     { address, port }: ServerAddress,
@@ -38,14 +40,22 @@ export class ServerEndpoints {
     this.#dependencies = dependencies;
   }
 
-  /** Renews this server's key, and updates the endpoints. Rejects with `ApiError`. */
-  async renew(): Promise<void> {
+  /**
+   * Renews this server's key, and updates the endpoints. With `areUnchanged`, the endpoints are read
+   * only if the servers have changed. Rejects with `ApiError`.
+   */
+  async renew({ areUnchanged }: { readonly areUnchanged?: boolean } = {}): Promise<void> {
+    if (!areUnchanged) this.#published = undefined;
+    if (!(await this.#dependencies.storage.keepAlive?.(this.#key))) await this.#writeKey();
+    await this.#publish();
+  }
+
+  async #writeKey(): Promise<void> {
     const { storage } = this.#dependencies;
     const holder: KubeObject = { metadata: { name: this.#key.slice(PREFIX.length) } };
     const known = await storage.get(this.#key);
     if (known) await storage.update(this.#key, holder, known.version, TTL_SECONDS);
     else await storage.create(this.#key, holder, TTL_SECONDS);
-    await this.#publish();
   }
 
   /** Removes this server from the endpoints. The last server stays listed, as in Kubernetes. */
@@ -62,10 +72,12 @@ export class ServerEndpoints {
     const [port = ""] = servers[0] ?? [];
     // All servers of a cluster use the same port, because the service's endpoints have only one.
     const addresses = servers.flatMap(([other, address = ""]) => (other === port ? address : []));
-    if (addresses.length === 0) return;
+    const published = `${port} ${addresses.join(" ")}`;
+    if (addresses.length === 0 || published === this.#published) return;
     const { endpoints, slice } = buildEndpointObjects(addresses, Number(port));
     await this.#put(ENDPOINTS, endpoints);
     await this.#put(ENDPOINT_SLICES, slice);
+    this.#published = published;
   }
 
   async #put<T extends KubeObject>(resource: Resource<T>, wanted: T): Promise<void> {

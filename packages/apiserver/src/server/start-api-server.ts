@@ -15,6 +15,7 @@ import { openFairness } from "../fairness/open-fairness.js";
 import { TimeSliceScheduler } from "../limits/turns.js";
 import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
+import { readBootstrapVersions } from "./bootstrap-changes.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
 import type { ConnectedStorage } from "./connect-storage.js";
 import { DEFAULT_LIMITS } from "./in-flight.js";
@@ -135,6 +136,7 @@ async function openApiServer(
     ...local,
     client,
     catalogue: registry.catalogue,
+    readVersions: () => readBootstrapVersions(registry),
     server: { address: network.advertised, port },
     plain: options.plain,
     keepFairness: fair?.keep,

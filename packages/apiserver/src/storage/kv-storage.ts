@@ -44,6 +44,7 @@ import { UnreadableObjectError } from "./unreadable-object-error.js";
 
 /** Number of keys per read if there is no limit, so that memory usage is bounded. */
 const PAGE_KEYS = 10_000;
+const KEEP_ALIVE_LIMIT_MS = 2_000;
 
 /** State that several storages can share. Default: each storage has its own. */
 export interface SharedWriteState {
@@ -130,6 +131,16 @@ export class KvStorage implements Storage {
     if (ttlSeconds !== undefined) return this.commit([{ key, object, expected, ttlSeconds }]);
     const put = putOp(key, this.#codec.encode(key, object), undefined);
     return this.#transact([{ key, expected }], [put]);
+  }
+
+  async keepAlive(key: string): Promise<boolean> {
+    const request = { key: encodeKey(key), keysOnly: true };
+    const [kv] = (await withApiErrors(this.#client.range(request))).kvs;
+    if (!kv?.lease) return false;
+    // The lease may have just expired, or the store may lack the method. The write reports other faults.
+    const options = { timeoutMs: KEEP_ALIVE_LIMIT_MS };
+    const answer = await this.#client.leaseKeepAliveOnce(kv.lease, options).catch(() => undefined);
+    return answer !== undefined && answer.ttl > 0;
   }
 
   #lease(ttlSeconds: number): Promise<bigint> {

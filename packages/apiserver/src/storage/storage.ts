@@ -94,6 +94,11 @@ export interface Storage {
     expected: number,
     ttlSeconds?: number,
   ): Promise<number | undefined>;
+  /**
+   * Restarts the TTL of an object without a write. Objects that share its lease are renewed, too.
+   * Resolves with false if the object must be written instead.
+   */
+  keepAlive?(key: string): Promise<boolean>;
   /** Resolves with the new version; undefined if the stored version is not `expected`. */
   delete(key: string, expected: number): Promise<number | undefined>;
   /**

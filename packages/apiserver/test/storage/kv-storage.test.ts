@@ -53,6 +53,16 @@ describe("KvStorage", () => {
     expect(renewed.grantedTtl).toBeGreaterThanOrEqual(7_200);
   });
 
+  it("keepAlive() needs no write for an object with a TTL, and asks for one otherwise", async () => {
+    const object = { metadata: { name: "a" } };
+    await storage.create("/masterleases/forever", object);
+    const version = await storage.create("/masterleases/a", object, 15);
+    expect(await storage.keepAlive("/masterleases/a")).toBe(true);
+    expect(await storage.currentVersion()).toBe(version);
+    expect(await storage.keepAlive("/masterleases/forever")).toBe(false);
+    expect(await storage.keepAlive("/masterleases/missing")).toBe(false);
+  });
+
   it("reads JSON from other writers, and names an object that it cannot read", async () => {
     const json = JSON.stringify({ kind: "ConfigMap", metadata: { name: "j" }, data: { a: "1" } });
     await client.put({ key: utf8("/registry/configmaps/default/j"), value: utf8(json) });
