@@ -69,6 +69,8 @@ export function heapFlags(
   const { growthPercent, semiSpaceMib, youngFactor } = args.includes("--single") ? API_SERVER : own;
   const atStart = ["--no-allocation-site-pretenuring", `--heap-growing-percent=${growthPercent}`];
   if (major >= 24) atStart.push("--external-memory-accounted-in-global-limit");
+  // Sparkplug compiles nearly all code of a start, and V8 never frees the result.
+  if (major >= 24 && own !== PLAN) atStart.push("--no-sparkplug");
   if (youngFactor !== undefined) atStart.push(`--semi-space-growth-factor=${youngFactor}`);
   const commandLine = semiSpaceMib
     ? [`--min-semi-space-size=${semiSpaceMib[0]}`, `--max-semi-space-size=${semiSpaceMib[1]}`]

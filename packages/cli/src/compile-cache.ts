@@ -16,3 +16,12 @@ export function useCompileCache(
 ): void {
   if (uid === undefined || statSync(codeDir).uid === uid) enable?.(join(codeDir, "compile-cache"));
 }
+
+/**
+ * Writes the new entries of the cache, and frees Node's copy of all entries. Node.js itself does this
+ * only at the exit, which a killed process never reaches.
+ */
+export function flushCompileCache(): void {
+  const flush: (() => void) | undefined = Reflect.get(nodeModule, "flushCompileCache");
+  flush?.();
+}

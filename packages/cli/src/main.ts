@@ -26,6 +26,7 @@ import { moveCommandToFront } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
 import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
 import { versionText } from "./commands/version.js";
+import { flushCompileCache } from "./compile-cache.js";
 import type { Runnable } from "./daemon/run-together.js";
 import { styleHelp } from "./display/style-help.js";
 import { nodeCommand } from "./node-command.js";
@@ -35,6 +36,8 @@ setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttempt
 
 /** Time that a stopped daemon has to end by itself. */
 const LINGER_MS = 3_000;
+/** Time after which a daemon has loaded most of its code. */
+const LOADED_MS = 5_000;
 
 const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
@@ -69,6 +72,7 @@ const io: Io = {
 if (io.isErrTerminal) {
   process.on("uncaughtException", crash).on("exit", () => io.statusLine?.erase());
 }
+if (DAEMONS.has(name)) backgroundClock().schedule(LOADED_MS, flushCompileCache);
 const load = COMMANDS.get(name);
 const obstacle = unsupportedPlatformError(name, PLATFORM);
 if (obstacle !== undefined) {
