@@ -21,6 +21,7 @@ import { writeEnvironmentFile } from "./layout/environment-file.js";
 import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.js";
 import { hasRun } from "./layout/lost-members.js";
 import type { NetworkRecord } from "./layout/network.js";
+import { checkComponentOptions } from "./layout/check-component-options.js";
 import { checkClusterOptions, ClusterError } from "./layout/options.js";
 import { missingForImages } from "./run/node-namespaces.js";
 import { openSelfCleaningFolder } from "./testing/guarded-folder.js";
@@ -151,6 +152,7 @@ async function permanentLocation(
     containerRuntime,
   } as const;
   checkClusterOptions(options);
+  checkComponentOptions(options);
   const release = await claimDataDir(options);
   const found = { network: recordedNetwork(dataDir), hasRun: hasRun(dataDir) };
   const layout = clusterLayout({ ...options, ...found });
@@ -181,14 +183,8 @@ async function temporaryLocation(
     );
   }
   const { nodes, simulatedNodes } = chooseNodes(wanted, simulationOf(simulated));
-  checkClusterOptions({
-    members,
-    nodes,
-    simulatedNodes,
-    portOffset: 0,
-    runtimeConfig,
-    emulatedVersion,
-  });
+  checkClusterOptions({ members, nodes, simulatedNodes, portOffset: 0 });
+  checkComponentOptions({ runtimeConfig, emulatedVersion });
   const taken: (() => Promise<void>)[] = [];
   // Pod addresses are released last, when no pod uses them any more.
   const leave = async (): Promise<void> => {

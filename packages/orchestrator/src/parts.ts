@@ -57,6 +57,7 @@ export {
   podNetwork,
   podsReachServices,
 } from "./layout/network.js";
+export { checkComponentOptions } from "./layout/check-component-options.js";
 export { networkOfStore } from "./layout/network-of-store.js";
 export {
   checkClusterOptions,

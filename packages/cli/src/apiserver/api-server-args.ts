@@ -1,21 +1,7 @@
-/**
- * The flag `--apiserver-arg`, for commands that run a cluster. It passes security-related flags to
- * `sagong apiserver`.
- */
+/** Checks the flags that `--apiserver-arg` passes to `sagong apiserver`. */
 import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
-import { Option } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { addClusterFlags, type ClusterSettings, clusterSettings } from "./security-flags.js";
-
-/** The parsed value is undefined without the flag. An empty value means "no flags". */
-export function apiServerArgOption(): Option {
-  return new Option(
-    "--apiserver-arg <flag=value>",
-    "set a flag of sagong apiserver for admission, authentication, authorization, audit, fairness or encryption; may be repeated",
-  ).argParser((text, before: readonly string[] | undefined) =>
-    text === "" ? (before ?? []) : [...(before ?? []), `--${text.replace(/^--/, "")}`],
-  );
-}
 
 /** Parses the flags into settings. If they are invalid, prints the error and returns the exit code. */
 export function parseApiServerArgs(

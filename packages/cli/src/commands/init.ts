@@ -7,7 +7,8 @@ import type { Io } from "@sagong/base/terminal";
 import { commandContext, openMachine, restoreMachine } from "@sagong/orchestrator/parts";
 import { installService } from "@sagong/orchestrator/service";
 import { Option } from "commander";
-import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
+import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
+import { parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
 import {
   checkMachine,

@@ -13,7 +13,7 @@ import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { installService, isMachineFolder } from "@sagong/orchestrator/service";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { apiServerArgOption } from "../apiserver/api-server-args.js";
+import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
 import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.js";
 import {
   forceNewClusterOption,

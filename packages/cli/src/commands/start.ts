@@ -43,7 +43,7 @@ import {
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
-import { apiServerArgOption, parseApiServerArgs } from "../apiserver/api-server-args.js";
+import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
 import { emulatedVersionOption } from "../apiserver/emulated-version-option.js";
 import { type RunTiming, restartOnAddressChange } from "../cluster/follow-address.js";
 import { runForegroundCommand, runCluster } from "../cluster/run-cluster.js";
@@ -131,7 +131,10 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   if (exit !== undefined) return exit;
   const { experimentalTransport: transport, ...rest } = program.opts<Flags>();
   const apiServerArgs = rest.apiserverArg ?? [];
-  const apiServer = parseApiServerArgs(apiServerArgs, { command: "start", io });
+  const checks = needsComponentCode(rest)
+    ? await import("../cluster/component-flags.js")
+    : undefined;
+  const apiServer = checks?.parseApiServerArgs(apiServerArgs, { command: "start", io });
   if (typeof apiServer === "number") return apiServer;
   const {
     nodes = 1,
@@ -164,6 +167,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   try {
     simulatedNodes = simulatedNodesOf(rest, recordedSimulatedNodes(dataDir));
     checkClusterOptions({ ...options, simulatedNodes });
+    checks?.checkComponentOptions(options);
   } catch (error) {
     printError(io, `sagong start: ${errorText(error)}`);
     return EXIT_USAGE;
@@ -258,6 +262,13 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       await removeClusterAddress(dataDir).finally(release);
     }
   });
+}
+
+/** Without these flags, the supervisor loads half as much code. */
+function needsComponentCode(flags: Omit<Flags, "experimentalTransport">): boolean {
+  const { apiserverArg, runtimeConfig, emulatedVersion, schedulerConfig } = flags;
+  const given = [apiserverArg, runtimeConfig, emulatedVersion, schedulerConfig];
+  return flags.single || given.some((value) => value !== undefined);
 }
 
 function declareFlags(io: Io): Program {

@@ -1,10 +1,7 @@
 /** The options of `sagong start`, and their validation. */
-import { EmulatedVersionError, RuntimeConfigError, servedKinds } from "@sagong/api";
-import { errorText } from "@sagong/base";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import type { Transport } from "@sagong/rpc";
-import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
 import type { NetworkRecord } from "./network.js";
 import { simulatedNodesError } from "./simulated-nodes.js";
 
@@ -70,43 +67,15 @@ export const PORT_OFFSET_MAX = 50_000;
 
 /** Throws `ClusterError` naming the flag, its value and what was expected. */
 export function checkClusterOptions(
-  options: Pick<
-    ClusterOptions,
-    | "members"
-    | "nodes"
-    | "simulatedNodes"
-    | "portOffset"
-    | "runtimeConfig"
-    | "emulatedVersion"
-    | "schedulerConfig"
-  >,
+  options: Pick<ClusterOptions, "members" | "nodes" | "simulatedNodes" | "portOffset">,
 ): void {
   if (!MEMBER_COUNTS.includes(options.members)) {
     throw new ClusterError(`--members ${options.members}: expected 1, 3 or 5`);
   }
   checkIntegerFlag("--nodes", options.nodes, NODES_MAX);
   checkIntegerFlag("--port-offset", options.portOffset, PORT_OFFSET_MAX);
-  const {
-    runtimeConfig,
-    emulatedVersion,
-    schedulerConfig,
-    simulatedNodes = { count: 0 },
-  } = options;
-  const refusal = simulatedNodesError(simulatedNodes);
+  const refusal = simulatedNodesError(options.simulatedNodes ?? { count: 0 });
   if (refusal !== undefined) throw new ClusterError(refusal);
-  try {
-    servedKinds(runtimeConfig, emulatedVersion);
-  } catch (error) {
-    if (error instanceof EmulatedVersionError)
-      throw new ClusterError(`--emulated-version ${emulatedVersion}: ${error.message}`);
-    if (!(error instanceof RuntimeConfigError)) throw error;
-    throw new ClusterError(`--runtime-config ${runtimeConfig}: ${error.message}`);
-  }
-  try {
-    if (schedulerConfig !== undefined) loadSchedulerConfiguration(schedulerConfig);
-  } catch (error) {
-    throw new ClusterError(`--scheduler-config: ${errorText(error)}`);
-  }
 }
 
 export function isNodeCount(value: unknown): value is number {

@@ -37,7 +37,8 @@ import { waitForBootstrap, hasLeader, waitForNodesReady, waitForStoreReady } fro
 import { renewClusterCertificates } from "./renew-cluster-certificates.js";
 import type { ClusterDependencies, RunningCluster } from "./running-cluster.js";
 import { startMembers } from "./start-members.js";
-import { OWN_MEMBER_TITLE, readStoreTitle, storeTitle } from "./store-title.js";
+import { readStoreTitle } from "./read-store-title.js";
+import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.js";
 
 /**
  * Number of parts that a leaving machine still needs. They are the first to start: log, companion,

@@ -35,7 +35,7 @@ import type { ClusterDependencies, BackgroundService, RunningCluster } from "./r
 import { StartCrashes } from "./start-crashes.js";
 import { type StartStep, startOrder } from "./start-order.js";
 import { Supervisor } from "./supervisor.js";
-import { OWN_MEMBER_TITLE, readStoreTitle, storeTitle } from "./store-title.js";
+import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.js";
 
 /**
  * Resolves when all components except DNS answer. On failure, stops everything and rejects with
@@ -124,6 +124,7 @@ export async function runProcesses(
       await progress.step(storeTitle(members), () => awaitAnswer().then(awaitReady));
     } else {
       await progress.step(OWN_MEMBER_TITLE, awaitAnswer);
+      const { readStoreTitle } = await import("./read-store-title.js"); // Loads the store's client.
       await progress.step(await readStoreTitle(layout, { clock, signal }), awaitReady);
     }
     recordSuccessfulStart(layout.dataDir, layout.nodes.length);
