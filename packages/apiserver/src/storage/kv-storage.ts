@@ -45,6 +45,8 @@ import { UnreadableObjectError } from "./unreadable-object-error.js";
 /** Number of keys per read if there is no limit, so that memory usage is bounded. */
 const PAGE_KEYS = 10_000;
 const KEEP_ALIVE_LIMIT_MS = 2_000;
+/** Leaders renew these leases at the same moment. A short wait lets the writes share a sync. */
+const LEADER_LEASES = "/leases/kube-system/";
 
 /** State that several storages can share. Default: each storage has its own. */
 export interface SharedWriteState {
@@ -129,6 +131,7 @@ export class KvStorage implements Storage {
     ttlSeconds?: number,
   ): Promise<number | undefined> {
     if (ttlSeconds !== undefined) return this.commit([{ key, object, expected, ttlSeconds }]);
+    if (key.startsWith(LEADER_LEASES)) await this.#shared.batcher?.gather();
     const put = putOp(key, this.#codec.encode(key, object), undefined);
     return this.#transact([{ key, expected }], [put]);
   }

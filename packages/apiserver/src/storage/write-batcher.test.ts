@@ -111,3 +111,15 @@ describe("run()", () => {
     await expect(batcher.run(() => Promise.reject(new Error("no")))).rejects.toThrow("no");
   });
 });
+
+it("gather() lets patient writes leave together, and delays no other write", async () => {
+  const clock = new VirtualClock();
+  const batcher = new WriteBatcher(clock, { pauseMs: 5, busyPauseMs: 5 });
+  const write = () => batcher.run(async () => clock.monotonicMs());
+  const first = batcher.gather().then(write);
+  clock.advance(2);
+  const second = batcher.gather().then(write);
+  expect(await write()).toBe(2);
+  clock.advance(3);
+  expect(await Promise.all([first, second])).toEqual([5, 5]);
+});

@@ -11,7 +11,7 @@
  * - Writes in the same turn of the event loop, such as the bindings of many pods, are always sent
  *   together.
  */
-import type { Clock, Timer } from "@sagong/base";
+import { type Clock, delay, type Timer } from "@sagong/base";
 
 export interface BatchDelays {
   /**
@@ -36,10 +36,18 @@ export class WriteBatcher {
   /** True until the end of the event loop turn in which a write was sent. */
   #isLeaving = false;
   #waiting: (() => void)[] = [];
+  #gathering: Promise<void> | undefined;
 
   constructor(clock: Clock, times: BatchDelays = BATCH_DELAYS) {
     this.#clock = clock;
     this.#times = times;
+  }
+
+  /** Waits for one pause, which all callers share. Other writes are not delayed. */
+  gather(): Promise<void> {
+    return (this.#gathering ??= delay(this.#clock, this.#times.pauseMs).then(() => {
+      this.#gathering = undefined;
+    }));
   }
 
   async run<T>(write: () => Promise<T>): Promise<T> {
