@@ -47,6 +47,7 @@ const PAGE_KEYS = 10_000;
 const KEEP_ALIVE_LIMIT_MS = 2_000;
 /** Leaders renew these leases at the same moment. A short wait lets the writes share a sync. */
 const LEADER_LEASES = "/leases/kube-system/";
+const NODE_LEASES = "/leases/kube-node-lease/";
 
 /** State that several storages can share. Default: each storage has its own. */
 export interface SharedWriteState {
@@ -133,6 +134,7 @@ export class KvStorage implements Storage {
     if (ttlSeconds !== undefined) return this.commit([{ key, object, expected, ttlSeconds }]);
     if (key.startsWith(LEADER_LEASES)) await this.#shared.batcher?.gather();
     const put = putOp(key, this.#codec.encode(key, object), undefined);
+    if (key.startsWith(NODE_LEASES)) await this.#shared.batcher?.waitForHeartbeats();
     return this.#transact([{ key, expected }], [put]);
   }
 

@@ -123,3 +123,20 @@ it("gather() lets patient writes leave together, and delays no other write", asy
   clock.advance(3);
   expect(await Promise.all([first, second])).toEqual([5, 5]);
 });
+
+it("waitForHeartbeats() sends a rare heartbeat at once, and frequent ones in few rounds", async () => {
+  const clock = new VirtualClock();
+  const batcher = new WriteBatcher(clock);
+  const rounds = new Set<Promise<void> | undefined>();
+  for (let i = 0; i < 3; i++) {
+    clock.advance(3_000);
+    expect(batcher.waitForHeartbeats()).toBeUndefined();
+  }
+  for (let i = 0; i < 500; i++) {
+    rounds.add(batcher.waitForHeartbeats());
+    clock.advance(2);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect(rounds.size).toBe(20);
+  for (const round of rounds) await round;
+});

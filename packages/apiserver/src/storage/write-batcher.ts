@@ -10,6 +10,7 @@
  *   limit. Thus batches become larger when the store is busier.
  * - Writes in the same turn of the event loop, such as the bindings of many pods, are always sent
  *   together.
+ * - Frequent heartbeats of nodes wait longer for each other, because nobody waits for them.
  */
 import { type Clock, delay, type Timer } from "@sagong/base";
 
@@ -25,6 +26,8 @@ export interface BatchDelays {
 
 /** Small compared to the duration of a write in a busy store. */
 const BATCH_DELAYS: BatchDelays = { pauseMs: 15, busyPauseMs: 30 };
+/** Small compared to the ten seconds between two heartbeats of a node. */
+const HEARTBEAT_PAUSE_MS = 50;
 
 export class WriteBatcher {
   readonly #clock: Clock;
@@ -37,6 +40,7 @@ export class WriteBatcher {
   #isLeaving = false;
   #waiting: (() => void)[] = [];
   #gathering: Promise<void> | undefined;
+  #lastHeartbeatMs = -Infinity;
 
   constructor(clock: Clock, times: BatchDelays = BATCH_DELAYS) {
     this.#clock = clock;
@@ -44,8 +48,8 @@ export class WriteBatcher {
   }
 
   /** Waits for one pause, which all callers share. Other writes are not delayed. */
-  gather(): Promise<void> {
-    return (this.#gathering ??= delay(this.#clock, this.#times.pauseMs).then(() => {
+  gather(pauseMs: number = this.#times.pauseMs): Promise<void> {
+    return (this.#gathering ??= delay(this.#clock, pauseMs).then(() => {
       this.#gathering = undefined;
     }));
   }
@@ -62,6 +66,14 @@ export class WriteBatcher {
       this.#inFlight--;
       if (this.#inFlight === 0 && this.#limit) this.#flush();
     }
+  }
+
+  /** Resolves when a node's heartbeat may be written. Undefined if no other one came shortly before. */
+  waitForHeartbeats(): Promise<void> | undefined {
+    const nowMs = this.#clock.monotonicMs();
+    const isAlone = nowMs - this.#lastHeartbeatMs > HEARTBEAT_PAUSE_MS;
+    this.#lastHeartbeatMs = nowMs;
+    return isAlone ? undefined : this.gather(HEARTBEAT_PAUSE_MS);
   }
 
   #allowWritesThisTurn(): void {
