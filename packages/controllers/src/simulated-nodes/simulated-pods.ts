@@ -7,6 +7,7 @@
  */
 import { isApiError, keyOf, keyText, PODS, type Stored } from "@sagong/api";
 import type { Node, Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import { mergePatchBetween } from "@sagong/api/patch";
 import { hasEnded, isReady } from "@sagong/api/types";
 import {
   BY_NODE,
@@ -158,8 +159,10 @@ export class SimulatedPods implements Controller {
   }
 
   async #writeStatus(pod: Stored<Pod>, status: PodStatus): Promise<void> {
-    const options = { subresource: "status", signal: this.#signal };
-    await this.#context.client.update(PODS, { ...pod, status }, options);
+    const { resourceVersion } = pod.metadata;
+    const patch = { metadata: { resourceVersion }, status: mergePatchBetween(pod.status, status) };
+    const options = { type: "merge", subresource: "status", signal: this.#signal } as const;
+    await this.#context.client.patch(PODS, keyOf(pod), patch, options);
   }
 }
 
