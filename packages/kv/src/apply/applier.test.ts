@@ -1,5 +1,5 @@
 import { decodeUtf8 } from "@sagong/base";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { StoreError } from "../errors/store-error.js";
 import {
   Compare,
@@ -143,6 +143,16 @@ describe("Applier", () => {
     expect(result.revision).toBe(before + 1);
     expect("changes" in result && result.changes.map(({ key }) => key)).toEqual(["a", "b"]);
     expect(fixture.store.get("c")).toBeDefined();
+  });
+
+  it("keeps a key's lease without reading its previous value", () => {
+    const fixture = new StateFixture();
+    fixture.grant(7n, 60);
+    fixture.put("a", "1", { lease: 7n });
+    const read = vi.spyOn(fixture.store.log, "bytesAt");
+    fixture.put("a", "2", { ignoreLease: true });
+    expect(read).not.toHaveBeenCalled();
+    expect(fixture.store.get("a")?.lease).toBe(7n);
   });
 
   it("does not revoke a lease whose expiry was detected in an older term", () => {

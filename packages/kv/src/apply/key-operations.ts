@@ -128,14 +128,20 @@ export class KeyOperations {
     operations.puts++;
     operations.putBytes += request.key.length + request.value.length;
     const key = toBinaryString(request.key);
-    const wantsPrevious = request.prevKv || request.ignoreValue || request.ignoreLease;
+    const wantsPrevious = request.prevKv || request.ignoreValue;
     const previous = wantsPrevious ? this.#prevKv(key) : undefined;
-    const lease = request.ignoreLease ? (previous?.lease ?? 0n) : request.lease;
+    const lease = request.ignoreLease ? this.#leaseOf(key) : request.lease;
     this.#store.put(key, {
       value: request.ignoreValue ? (previous?.value ?? request.value) : request.value,
       lease,
     });
     return PutResponse.create({ prevKv: request.prevKv ? previous : undefined });
+  }
+
+  /** The index knows the lease, so the previous value need not be read from the disk. */
+  #leaseOf(key: string): bigint {
+    const { index, writeRevision } = this.#store;
+    return index.findExisting(key, endOf(writeRevision))?.lease ?? 0n;
   }
 
   /** The current pair, including changes by earlier operations of the same transaction. */

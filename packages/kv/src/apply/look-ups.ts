@@ -66,9 +66,9 @@ export function lookUpOp(store: MvccStore, op: RequestOp["request"], postpones: 
   else if (op) lookUpRange(store, { ...op.value, keysOnly: false });
 }
 
-function lookUpPut(store: MvccStore, { key, prevKv, ignoreValue, ignoreLease }: PutRequest): void {
+function lookUpPut(store: MvccStore, { key, prevKv, ignoreValue }: PutRequest): void {
   const entry = store.index.findExisting(toBinaryString(key));
-  if (entry && (prevKv || ignoreValue || ignoreLease)) store.log.want(entry);
+  if (entry && (prevKv || ignoreValue)) store.log.want(entry);
 }
 
 function lookUpDeletion(
