@@ -29,6 +29,7 @@ export class OwnerGraph {
     this.#known.set(uid, known);
     for (const owner of before) if (!now.includes(owner)) this.#unlink(owner, uid);
     for (const owner of now) {
+      if (before.includes(owner)) continue;
       const dependents = this.#dependents.get(owner) ?? new Set();
       dependents.add(uid);
       this.#dependents.set(owner, dependents);

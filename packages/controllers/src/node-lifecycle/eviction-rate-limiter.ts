@@ -102,7 +102,7 @@ export class EvictionRateLimiter {
     }
     this.#trackUnreadyNodes(nodes, nowMs);
     if (this.#isNoneReady) this.#admitted.clear();
-    else this.#admit(nodes, nowMs);
+    else if (this.#unready.size > 0) this.#admit(nodes, nowMs);
   }
 
   #rateOf({ ready, unready }: ZoneCounts): number {

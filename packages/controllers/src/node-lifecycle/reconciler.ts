@@ -68,6 +68,8 @@ export class NodeLifecycleController implements Controller {
   readonly #heartbeats: NodeHeartbeats;
   readonly #pace: EvictionRateLimiter;
   readonly #nodePods: NodePods;
+  /** Versions of nodes that need nothing as long as their heartbeats arrive. */
+  readonly #settled = new WeakSet<Node>();
   #timer: Timer | undefined;
   readonly #shortTimeouts = new ShortTimeouts();
   #shortTimer: Timer | undefined;
@@ -131,14 +133,14 @@ export class NodeLifecycleController implements Controller {
     const nowMs = this.#context.clock.monotonicMs();
     this.#heartbeats.startCheck(nowMs);
     const wasNoneReady = this.#pace.isNoneReady;
-    this.#pace.observe(
-      nodes.map((node) => this.#healthOf(node)),
-      nowMs,
-    );
+    const healths = nodes.map((node) => this.#healthOf(node));
+    this.#pace.observe(healths, nowMs);
     this.#logDisruption(wasNoneReady, nowMs);
-    for (const node of nodes) {
+    for (const [i, node] of nodes.entries()) {
+      if (healths[i]?.isReady && this.#settled.has(node)) continue;
       const plan = this.#plan(node);
       if (plan.taints || affectsPods(node, plan)) this.#queue.add(node.metadata.name);
+      else if (healths[i]?.isReady) this.#settled.add(node);
     }
     if (this.#closed) return;
     this.#timer = this.#context.clock.schedule(monitorMs, () => this.#monitor());

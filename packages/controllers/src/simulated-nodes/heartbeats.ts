@@ -12,8 +12,8 @@ const TICKS_PER_RENEWAL = 10;
 const LEASE_DURATION_SECONDS = 40;
 /** Time for the node controller to mark a silent node's pods, before they become ready again. */
 const RECOVERY_MS = 2_000;
-/** With 5,000 nodes, each renewal may take 1 s before a lease expires. */
-const WORKERS = 128;
+/** With 5,000 nodes, the renewals keep their pace if each takes half a second. */
+const WORKERS = 256;
 const BY_TURN: IndexDefinition<Node> = {
   keysOf: ({ metadata }) => {
     const number = nodeNumberOf(metadata.name);
