@@ -69,11 +69,12 @@ export function heapFlags(
   const { growthPercent, semiSpaceMib, youngFactor } = args.includes("--single") ? API_SERVER : own;
   const atStart = ["--no-allocation-site-pretenuring", `--heap-growing-percent=${growthPercent}`];
   if (major >= 24) atStart.push("--external-memory-accounted-in-global-limit");
-  // Sparkplug compiles nearly all code of a start, and V8 never frees the result.
-  if (major >= 24 && own !== PLAN) atStart.push("--no-sparkplug");
+  // Sparkplug compiles nearly all code of a start, and V8 never frees the result. `gc` collects once after the start.
+  if (major >= 24 && own !== PLAN) atStart.push("--no-sparkplug", "--expose-gc");
   if (youngFactor !== undefined) atStart.push(`--semi-space-growth-factor=${youngFactor}`);
+  // Newer versions grow the young generation under any lasting load, so an idle one can be small.
   const commandLine = semiSpaceMib
-    ? [`--min-semi-space-size=${semiSpaceMib[0]}`, `--max-semi-space-size=${semiSpaceMib[1]}`]
+    ? [`--min-semi-space-size=${major >= 24 ? 1 : semiSpaceMib[0]}`, `--max-semi-space-size=${semiSpaceMib[1]}`]
     : [];
   const taken = new Set(userFlags.split(/\s/).map(flagName));
   const isFree = (flag: string): boolean => !taken.has(flagName(flag));

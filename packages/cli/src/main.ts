@@ -26,7 +26,7 @@ import { moveCommandToFront } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
 import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
 import { versionText } from "./commands/version.js";
-import { flushCompileCache } from "./compile-cache.js";
+import { onceQuiet } from "./daemon/once-quiet.js";
 import type { Runnable } from "./daemon/run-together.js";
 import { styleHelp } from "./display/style-help.js";
 import { nodeCommand } from "./node-command.js";
@@ -36,8 +36,6 @@ setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttempt
 
 /** Time that a stopped daemon has to end by itself. */
 const LINGER_MS = 3_000;
-/** Time after which a daemon has loaded most of its code. */
-const LOADED_MS = 5_000;
 
 const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
@@ -72,7 +70,10 @@ const io: Io = {
 if (io.isErrTerminal) {
   process.on("uncaughtException", crash).on("exit", () => io.statusLine?.erase());
 }
-if (DAEMONS.has(name)) backgroundClock().schedule(LOADED_MS, flushCompileCache);
+if (DAEMONS.has(name)) {
+  const { releaseStartMemory } = await import("./daemon/release-start-memory.js");
+  onceQuiet(releaseStartMemory, { clock: backgroundClock(), readCpuMs });
+}
 const load = COMMANDS.get(name);
 const obstacle = unsupportedPlatformError(name, PLATFORM);
 if (obstacle !== undefined) {
@@ -149,6 +150,11 @@ function componentRunnable([command = "", ...flags]: readonly string[], index: n
     if (!run) throw new Error(`unknown component "${command}"`);
     return run(flags, { ...output, signal });
   };
+}
+
+function readCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 function setRaw(isRaw: boolean): void {
