@@ -74,7 +74,10 @@ export function heapFlags(
   if (youngFactor !== undefined) atStart.push(`--semi-space-growth-factor=${youngFactor}`);
   // Newer versions grow the young generation under any lasting load, so an idle one can be small.
   const commandLine = semiSpaceMib
-    ? [`--min-semi-space-size=${major >= 24 ? 1 : semiSpaceMib[0]}`, `--max-semi-space-size=${semiSpaceMib[1]}`]
+    ? [
+        `--min-semi-space-size=${major >= 24 ? 1 : semiSpaceMib[0]}`,
+        `--max-semi-space-size=${semiSpaceMib[1]}`,
+      ]
     : [];
   const taken = new Set(userFlags.split(/\s/).map(flagName));
   const isFree = (flag: string): boolean => !taken.has(flagName(flag));

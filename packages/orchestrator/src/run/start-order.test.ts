@@ -4,8 +4,15 @@ import { type StartConditions, startOrder } from "./start-order.js";
 
 const NAMES = ["apiserver", "controller-manager", "dns", "node-1"];
 
-function namesByStep(conditions: StartConditions, names = NAMES): Readonly<Record<string, readonly string[]>> {
-  const all: readonly ComponentProcess[] = names.map((name) => ({ name, args: [name], logFile: `${name}.log` }));
+function namesByStep(
+  conditions: StartConditions,
+  names = NAMES,
+): Readonly<Record<string, readonly string[]>> {
+  const all: readonly ComponentProcess[] = names.map((name) => ({
+    name,
+    args: [name],
+    logFile: `${name}.log`,
+  }));
   const order = [...startOrder(all, conditions)];
   return Object.fromEntries(order.map(([step, parts]) => [step, parts.map(({ name }) => name)]));
 }
@@ -31,6 +38,9 @@ describe("startOrder()", () => {
   });
 
   it("starts DNS together with the nodes when the cluster may have pods", () => {
-    expect(namesByStep({ processors: 1, hasRun: true })["store-answers"]).toEqual(["dns", "node-1"]);
+    expect(namesByStep({ processors: 1, hasRun: true })["store-answers"]).toEqual([
+      "dns",
+      "node-1",
+    ]);
   });
 });
