@@ -27,7 +27,7 @@ The exit code is 1 if a write to this build fails.
   --limit N        seconds after which a phase fails (default 3600)
   --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
   --port-offset N  number to add to every port (default 29000)
-  --json FILE      writes the figures to FILE`;
+  --json FILE      writes the figures to FILE after each control plane`;
 
 const PODS_PER_NODE_MAX = 100;
 
@@ -66,8 +66,9 @@ await bundleProgram();
 const { runPhases } = await import("./scale/run-phases.mjs");
 const { comparisonOf, countsOf, reportOf } = await import("./scale/report.mjs");
 
-const record = await runPhases({ ...flags, portOffset: flags["port-offset"] });
+const record = await runPhases({ ...flags, portOffset: flags["port-offset"] }, (figures) => {
+  if (flags.json !== undefined)
+    writeFileSync(flags.json, `${JSON.stringify(figures, undefined, 2)}\n`);
+});
 console.log(`\n${[reportOf, countsOf, comparisonOf].map((text) => text(record)).join("\n\n")}`);
-if (flags.json !== undefined)
-  writeFileSync(flags.json, `${JSON.stringify(record, undefined, 2)}\n`);
 if (record.phases.some(({ writes }) => writes?.failed)) process.exitCode = 1;

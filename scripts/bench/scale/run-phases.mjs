@@ -33,8 +33,11 @@ const SAMPLE_MS = 3_000;
 const SAMPLES_PER_PROGRESS_LINE = 5;
 const UPDATED_SHARE = 0.1;
 
-/** @param {Options} options */
-export async function runPhases(options) {
+/**
+ * @param {Options} options
+ * @param {(record: object) => void} save gets the figures so far, because a later plane may fail
+ */
+export async function runPhases(options, save) {
   const { node, etcd, before, original, nodes, pods } = options;
   const folder = mkdtempSync(`${tmpdir()}/sagong-bench-scale-`);
   const machine = {
@@ -64,14 +67,25 @@ export async function runPhases(options) {
   };
   const sagongIn = (/** @type {string} */ build) => () =>
     startSagongPlane({ ...options, program: programIn(build) ?? "" }, folder);
-  const own = await measure("Sagong", sagongIn(root));
+  const kubernetes = original && outputOf(`${original}/kube-apiserver`, "--version");
+  /** @type {PlaneRecord[]} */
   const beside = [];
+  const record = {
+    machine,
+    size,
+    kubernetes,
+    ...(await measure("Sagong", sagongIn(root))),
+    beside,
+  };
+  save(record);
   if (before !== undefined) beside.push(await measure("before", sagongIn(before)));
-  if (original === undefined) return { machine, size, ...own, beside };
-  const start = () => startOriginalPlane({ programs: original, etcd }, folder);
-  beside.push(await measure("original", start));
-  const kubernetes = outputOf(`${original}/kube-apiserver`, "--version");
-  return { machine, size, ...own, beside, kubernetes };
+  save(record);
+  if (original !== undefined) {
+    const start = () => startOriginalPlane({ programs: original, etcd }, folder);
+    beside.push(await measure("original", start));
+  }
+  save(record);
+  return record;
 }
 
 /**
