@@ -26,9 +26,9 @@ type Unit = "minute" | "heartbeat" | "pod";
 
 /** Lower a bound when a change saves work. `timers` are those of the controllers and the scheduler. */
 const BOUNDS: Record<Unit, Counts> = {
-  minute: { requests: 24, storeWrites: 24, watchEvents: 24, timers: 44 },
+  minute: { requests: 24, storeWrites: 24, watchEvents: 24, timers: 42 },
   heartbeat: { requests: 1, storeWrites: 1, watchEvents: 1, timers: 0 },
-  pod: { requests: 7.1, storeWrites: 7.4, watchEvents: 10.8, timers: 0.5 },
+  pod: { requests: 6.9, storeWrites: 7.2, watchEvents: 10.5, timers: 0.2 },
 };
 const MINUTE_MS = 60_000;
 const HEARTBEATS_PER_MINUTE = 6;
