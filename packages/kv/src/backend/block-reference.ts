@@ -8,6 +8,7 @@
  * The checksum of a block covers its key, so a wrong reference does not lead to a valid block.
  */
 import { type FileSpan, SPACE_BLOCK } from "../mvcc/backend.js";
+import { fromCharCodes, toBinaryString } from "../mvcc/binary-string.js";
 import { BLOCK_KEY_BYTES, KIND_BLOCK } from "../mvcc/revision.js";
 import { setU32, readU32 } from "../mvcc/version-block.js";
 
@@ -54,4 +55,9 @@ export function narrowReference(reference: BlockReference, span?: FileSpan): Blo
 
 export function isSameReference(a: BlockReference, b: BlockReference): boolean {
   return a.file === b.file && a.offset === b.offset && a.length === b.length;
+}
+
+/** Native code would first move a block's short key out of the heap, which costs more than the read. */
+export function nameOf(key: Uint8Array): string {
+  return isBlockKey(key) ? fromCharCodes(key) : toBinaryString(key);
 }

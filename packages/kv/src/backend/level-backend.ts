@@ -30,9 +30,8 @@ import {
   type IndexFiles,
   partOf,
 } from "../mvcc/backend.js";
-import { fromCharCodes, toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
-import { isBlockKey } from "./block-reference.js";
+import { nameOf } from "./block-reference.js";
 import { type BlockMove, type DatabaseFolder, LAST_KEY } from "./database-folder.js";
 import type { DiskBudget } from "./disk-budget.js";
 import { ReferenceCount } from "./reference-count.js";
@@ -498,9 +497,4 @@ export class LevelBackend implements StateMedium {
     this.#options.onError(failed);
     return failed;
   }
-}
-
-/** Native code would first move a block's short key out of the heap, which costs more than the read. */
-function nameOf(key: Uint8Array): string {
-  return isBlockKey(key) ? fromCharCodes(key) : toBinaryString(key);
 }

@@ -140,12 +140,17 @@ export class RawNode {
     return entries;
   }
 
+  get currentHardState(): HardState {
+    const { term, vote, log } = this.raft;
+    return { term, vote, commit: log.committed };
+  }
+
   /** Returns the effects to carry out. Must not be called again before `advance`. */
   ready(): Ready {
     assert(this.#pending === undefined, "ready() was called twice without advance()");
     const messages = this.takeMessages();
     const { term, vote, log } = this.raft;
-    const hardState = { term, vote, commit: log.committed };
+    const hardState = this.currentHardState;
     const before = this.#hardState;
     const voted = term !== before.term || vote !== before.vote;
     const entries = log.unstable();

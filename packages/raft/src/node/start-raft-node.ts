@@ -20,7 +20,7 @@ import { isLogSlow } from "../core/disk-waits.js";
 import type { Message, Propose } from "../core/message.js";
 import { RawNode, type RestoredState } from "../core/raw-node.js";
 import type { Ready } from "../core/ready.js";
-import type { HardState, LogIndex, LogPosition, NodeId } from "../core/types.js";
+import type { LogIndex, LogPosition, NodeId } from "../core/types.js";
 import { CommitNotices } from "./commit-notices.js";
 import { DelayedAppends } from "./delayed-appends.js";
 import { DelayedApplies } from "./delayed-applies.js";
@@ -362,7 +362,7 @@ class Node implements RaftNode, MemberHost {
       return isBusy;
     }
     this.tasks.run("persist", async () => {
-      await this.disk.write({ hardState: hardState ?? this.#hardState(), entries });
+      await this.disk.write({ hardState: hardState ?? this.raw.currentHardState, entries });
       if (this.#isStopped) return;
       this.#dispatch(afterPersist);
       this.raw.advance();
@@ -459,11 +459,6 @@ class Node implements RaftNode, MemberHost {
       ...(resigned && { resigned }),
     });
     this.#leaderWatch.notify(status);
-  }
-
-  #hardState(): HardState {
-    const { term, vote, log } = this.raw.raft;
-    return { term, vote, commit: log.committed };
   }
 
   // ── Ends ─────────────────────────────────────────────────────────────────────────────────────
