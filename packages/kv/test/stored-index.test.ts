@@ -398,6 +398,17 @@ describe("a member with a slow disk", () => {
     expect(counts.blocking).toBeLessThan(counts.ahead / 8);
   });
 
+  it("finishes a compaction even if the disk counts as slow only in the middle of each step", async () => {
+    const { state, channel } = await startCold();
+    const { store } = state;
+    await Promise.all(SCATTERED.map((key) => channel.unary(kv.put, putOf(key))));
+    vi.spyOn(store.reads, "isSlow", "get").mockReturnValue(false);
+    vi.spyOn(store.reads, "tryRead").mockReturnValue(false);
+    const request = CompactionRequest.create({ revision: store.revision, physical: true });
+    await channel.unary(kv.compact, request);
+    expect(store.operations.compactedVersions).toBe(SCATTERED.length);
+  });
+
   // On a busy member, each wait lasts as long as a request. So their number sets the pace.
   it("fetches the blocks for many steps of a compaction together", async () => {
     const { state, channel } = await startCold();

@@ -39,6 +39,11 @@ export class CleanUp {
   #walk: Walk | undefined;
   /** Entries of the lease index that the walk has found to be superseded. */
   #deadLeaseEntries = 0;
+  /**
+   * Whether the last step has found the disk slow. The dry run after it may end the slow period, so
+   * without this flag the same step could be interrupted forever.
+   */
+  #wasInterrupted = false;
 
   constructor(data: StoredData, backend: Backend, phase: StorePhase) {
     this.#data = data;
@@ -71,7 +76,8 @@ export class CleanUp {
     }
     const walk = this.#walk;
     if (walk && this.#isWalking) {
-      const hadDryRun = this.#data.log.reads.isSlow;
+      const hadDryRun = this.#data.log.reads.isSlow || this.#wasInterrupted;
+      this.#wasInterrupted = false;
       this.#continueWalk(walk, versionsMax, (entry) =>
         this.#markSuperseded(entry, walk, hadDryRun),
       );
@@ -164,7 +170,8 @@ export class CleanUp {
         if (head.version === 0 && main < target) dead.push(revision);
       });
     if (hadDryRun) findDead();
-    else if (!log.reads.tryRead(findDead)) return false;
+    else this.#wasInterrupted = !log.reads.tryRead(findDead);
+    if (this.#wasInterrupted) return false;
     for (const revision of dead) this.#cleaner.markDead(revision);
     this.#deadLeaseEntries += deadLeaseEntries;
     return true;
