@@ -1,7 +1,7 @@
 /**
  * Decides at which step of a cluster's start each process is launched. Loading a process's code
- * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, the processes that the
- * start waits for load first.
+ * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, dependencies load
+ * first.
  */
 import { groupBy } from "@sagong/base";
 import type { ComponentProcess } from "../layout/component-commands.js";
@@ -16,22 +16,17 @@ export interface StartConditions {
   readonly hasRun: boolean;
 }
 
-/** The processes of a cluster with one node. More agents would take the CPUs from the store's members. */
-const FEW_PARTS = 5;
-
 /** Returns the processes of each step. `parts` are all processes except the store's members. */
 export function startOrder(
   parts: readonly ComponentProcess[],
   { processors, hasRun }: StartConditions,
 ): ReadonlyMap<StartStep, readonly ComponentProcess[]> {
   if (processors >= parts.length) return new Map([["begin", parts]]);
-  // A store with data may need long, and an early agent would back off in that time.
-  const agentStep = !hasRun && parts.length <= FEW_PARTS ? "begin" : "store-answers";
-  return groupBy(parts, (part) => stepOf(part.name, hasRun) ?? agentStep);
+  const order = groupBy(parts, (part) => stepOf(part.name, hasRun));
+  return order;
 }
 
-/** Undefined for node agents and the proxy. */
-function stepOf(name: string, hasRun: boolean): StartStep | undefined {
+function stepOf(name: string, hasRun: boolean): StartStep {
   switch (name) {
     case "apiserver":
       return "begin";
@@ -42,6 +37,6 @@ function stepOf(name: string, hasRun: boolean): StartStep | undefined {
     case "ingress":
       return hasRun ? "store-answers" : "nodes-ready";
     default:
-      return undefined;
+      return "store-answers"; // Node agents and the proxy.
   }
 }
