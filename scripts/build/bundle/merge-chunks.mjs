@@ -19,6 +19,9 @@ const PROCESS =
 const PROCESS_WEIGHT = 10;
 /** Scripts call this command in loops, so it counts as much as a process. */
 const KV = /\/kv-command\.ts$/;
+/** People wait for these commands more often than for the others. */
+const QUERY = /\/objects\/(?:get|why)\.ts$/;
+const QUERY_WEIGHT = 4;
 /** Every command loads these entries first, so their unused code costs most. */
 const MAIN = /\/cli\/src\/(?:program|main)\.ts$/;
 const MAIN_WEIGHT = 100;
@@ -267,5 +270,6 @@ function partsOf(chunks) {
 /** @param {string} entry @returns {number} */
 function weightOf(entry) {
   if (MAIN.test(entry)) return MAIN_WEIGHT;
+  if (QUERY.test(entry)) return QUERY_WEIGHT;
   return PROCESS.test(entry) || KV.test(entry) ? PROCESS_WEIGHT : 1;
 }
