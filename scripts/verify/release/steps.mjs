@@ -188,7 +188,14 @@ export const STEPS = [
     8,
     "the API server beside kube-apiserver",
   ),
-  benchmark("start --idle 10", 3, "start time and idle memory"),
+  {
+    ...benchmark(
+      "start --before .tools/released/0dac0e76a --idle 300 --sample 60",
+      30,
+      "start time, and the cost of an idle cluster",
+    ),
+    tools: [NODE, "released/0dac0e76a/bin/sagong.mjs"],
+  },
   benchmark("answers", 3, "CPU time of why and plan"),
   benchmark("limits", 10, "large requests to the API server"),
   benchmark("size --keys 30000000 --value-bytes 700", 30, "a store that is larger than memory"),

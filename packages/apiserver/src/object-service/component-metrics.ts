@@ -70,7 +70,7 @@ export class ComponentMetrics {
       subresources,
     } = this.#catalogue.find(request.resource) ?? {};
     const subresource = subresources?.find(({ name }) => name === request.subresource)?.name ?? "";
-    // This code runs for every request, so the labels are created only once per combination.
+    // Every request is counted, so the labels are created only once per combination.
     const key = `${client} ${verb} ${group} ${resource} ${subresource} ${code}`;
     let counter = this.#requests.get(key);
     if (!counter) {
