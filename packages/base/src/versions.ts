@@ -1,5 +1,5 @@
 /** Sagong's own version, as in package.json. */
-export const SAGONG_VERSION: string = "0.2.0"; // `npm run generate` writes it.
+export const SAGONG_VERSION: string = "0.3.0"; // `npm run generate` writes it.
 /** Commit that Sagong was built from. The build writes it (`scripts/build/stamp-commit.mjs`); empty outside a git checkout. */
 export const SAGONG_COMMIT = "";
 export const SAGONG_SHORT_COMMIT: string = SAGONG_COMMIT.slice(0, 9);
