@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLogger } from "@sagong/base";
@@ -140,7 +140,17 @@ describe.skipIf(lacks !== undefined)(
 
     it("reports an OOM-killed container", async () => {
       const limits = { memoryBytes: 16 * 1024 * 1024 };
-      const id = await start("exec tail /dev/zero", { limits, sandbox: { hostNetwork: true } });
+      const mounts = [{ containerPath: "/data", hostPath: folder, readOnly: false }];
+      // containerd misses a kill just after the start, and may report one after the exit (its issues
+      // 8180 and 12260). Therefore the container waits before and after the kill.
+      const waitFor = (file: string) => `until [ -e /data/${file} ]; do sleep 0.02; done`;
+      const script = `${waitFor("grow")}; tail /dev/zero; code=$?; ${waitFor("end")}; exit $code`;
+      const id = await start(script, { limits, mounts, sandbox: { hostNetwork: true } });
+      writeFileSync(join(folder, "grow"), "");
+      await containerd.run(
+        `timeout 30 sh -c 'until grep -q "TaskOOM.*${id}" log; do sleep 0.02; done'`,
+      );
+      writeFileSync(join(folder, "end"), "");
       expect(await waitForExit(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 
