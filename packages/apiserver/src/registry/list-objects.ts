@@ -17,9 +17,11 @@ import { FieldErrors } from "@sagong/api/validation";
 import { CachedObject } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
+import type { WatchedValue } from "../storage/watch-broadcaster.js";
 import type { CacheList, WatchCache } from "../storage/watch-cache.js";
 import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.js";
 import {
+  findWatchedValue,
   type ListSelection,
   type SelectionPredicate,
   selectionPredicate,
@@ -90,6 +92,7 @@ export async function listObjects(
     // Like in kube-apiserver, "0" returns the whole list.
     limit: resourceVersion === "0" ? undefined : limit,
     matches,
+    watched: findWatchedValue(resource, query),
     pause,
     isSelected: Boolean(query.labelSelector) || Boolean(query.fieldSelector),
   };
@@ -117,6 +120,7 @@ interface PageRequest {
   readonly after: string | undefined;
   readonly limit: number | undefined;
   readonly matches: SelectionPredicate;
+  readonly watched: WatchedValue | undefined;
   readonly pause: Pause;
   readonly isSelected: boolean;
 }

@@ -1,12 +1,12 @@
 import { expiredError, type KubeObject } from "@sagong/api";
 import { anySignal, silentLogger, VirtualClock } from "@sagong/base";
 import fc from "fast-check";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { MemoryStorage } from "./memory-storage.js";
 import type { ListRequest, Storage, StorageEntry, StorageWatch, StoredList } from "./storage.js";
 import { WatchStoppedError } from "./watcher-group.js";
 import { EncodingCache } from "./encoding-cache.js";
-import { type CacheWatch, WatchCache } from "./watch-cache.js";
+import { type CacheRange, type CacheWatch, WatchCache } from "./watch-cache.js";
 
 const PREFIX = "/things/";
 
@@ -147,6 +147,10 @@ async function takeChanges(watch: CacheWatch, count: number): Promise<string[]> 
   return texts;
 }
 
+async function listNames(cache: WatchCache, range?: CacheRange) {
+  return (await cache.list(range)).items.map((one) => one.object.metadata.name);
+}
+
 describe("WatchCache", () => {
   it("list() returns the store's objects with their versions, in key order", async () => {
     const storage = new MemoryStorage();
@@ -251,6 +255,42 @@ describe("WatchCache", () => {
           const expected = all.filter(({ version }) => version > from).map(({ text }) => text);
           expect(await takeChanges(watch, expected.length)).toEqual(expected);
           watch.stop();
+        }
+      }),
+      { numRuns: 50 },
+    );
+  });
+
+  it("a list by a field's value has exactly its objects, and reads no others after the first list", async () => {
+    const value = fc.integer({ min: 0, max: 2 });
+    const step = fc.tuple(fc.constantFrom("a", "b", "c", "d"), fc.option(value), fc.option(value));
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+        const storage = new MemoryStorage();
+        const { cache } = openCache(storage);
+        const read = vi.fn((one: KubeObject) => one.metadata.labels?.["value"] ?? "");
+        const field = { name: "value", read };
+        const values = new Map<string, number>();
+        let isIndexed = false;
+        for (const [name, written, listed] of steps) {
+          if (written !== null) {
+            values.set(name, written);
+            await waitForCacheVersion(cache, await put(storage, name, written));
+          } else if (values.delete(name)) {
+            await waitForCacheVersion(cache, await remove(storage, name));
+          }
+          if (listed === null) continue;
+          read.mockClear();
+          const watched = { field, value: String(listed) };
+          const expected = [...values.keys()]
+            .filter((one) => values.get(one) === listed)
+            .toSorted();
+          expect(await listNames(cache, { watched })).toEqual(expected);
+          expect(await listNames(cache, { watched, after: key("b") })).toEqual(
+            expected.filter((one) => one > "b"),
+          );
+          expect(read).toHaveBeenCalledTimes(isIndexed ? 0 : values.size);
+          isIndexed = true;
         }
       }),
       { numRuns: 50 },
@@ -364,7 +404,8 @@ describe("WatchCache", () => {
     const storage = new FaultyStorage();
     const { cache, clock } = openCache(storage);
     await waitForCacheVersion(cache, await put(storage, "gone"));
-    const watch = await cache.watch(undefined);
+    const watched = { field: { name: "constant", read: () => "x" }, value: "x" };
+    const watch = await cache.watch(undefined, undefined, watched);
     storage.watchError = expiredError("too old");
     storage.breakWatches();
     await remove(storage, "gone");
@@ -374,8 +415,8 @@ describe("WatchCache", () => {
     storage.watchError = undefined;
     await advanceTime(clock, 1_500);
     expect(await end).toMatchObject({ reason: "Expired" });
-    const { items } = await cache.list();
-    expect(items.map(({ object: { metadata } }) => metadata.name)).toEqual(["new"]);
+    expect(await listNames(cache)).toEqual(["new"]);
+    expect(await listNames(cache, { watched })).toEqual(["new"]);
     expect(cache.version).toBe(version);
     // Missed changes cannot be reported, so the client must list again.
     await expect(cache.watch(version - 1)).rejects.toMatchObject({ reason: "Expired" });

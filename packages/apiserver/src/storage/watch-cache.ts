@@ -10,6 +10,7 @@ import { ApiError, expiredError, isApiError, type KubeObject, versionTooLarge } 
 import { type Clock, errorText, type Logger, sleep, type Timer } from "@sagong/base";
 import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
+import { FieldIndex } from "./field-index.js";
 import { ObjectPacker, type PackingOptions } from "./object-packer.js";
 import { SingleFlight } from "./single-flight.js";
 import { SortedKeys } from "./sorted-keys.js";
@@ -52,6 +53,8 @@ export interface CacheRange {
   readonly prefix?: string | undefined;
   /** Only keys after this one. */
   readonly after?: string | undefined;
+  /** The caller needs only objects with this value, so the others may be left out. */
+  readonly watched?: WatchedValue | undefined;
 }
 
 export interface CacheList {
@@ -87,6 +90,8 @@ export class WatchCache {
   #objects = new Map<string, CachedObject>();
   #packer: ObjectPacker | undefined;
   #keys = new SortedKeys();
+  /** By the name of their field. The first list that needs an index creates it. */
+  readonly #indexes = new Map<string, FieldIndex>();
   readonly #encodings: EncodingCache;
   /** Callers share one request to the store, and wait for the same batch of changes. */
   readonly #catchUp = new SingleFlight(() => this.#catchUpOnce());
@@ -158,9 +163,22 @@ export class WatchCache {
     return this.#objects.get(key)?.bytes || undefined;
   }
 
-  #range({ prefix = this.#prefix, after }: CacheRange = {}): CachedObject[] {
-    const objects = this.#keys.range(prefix, after).map((key) => this.#objects.get(key));
-    return objects.filter((object) => object !== undefined);
+  #range({ prefix = this.#prefix, after, watched }: CacheRange = {}): CachedObject[] {
+    // A namespace needs no index, because its keys are already together.
+    const keys =
+      watched && prefix === this.#prefix
+        ? this.#getOrCreateIndex(watched).find(watched.value, after)
+        : this.#keys.range(prefix, after);
+    return keys.map((key) => this.#objects.get(key)).filter((object) => object !== undefined);
+  }
+
+  #getOrCreateIndex({ field }: WatchedValue): FieldIndex {
+    const known = this.#indexes.get(field.name);
+    // A changed definition of a custom resource has new fields.
+    if (known?.field === field) return known;
+    const index = new FieldIndex(field, this.#objects);
+    this.#indexes.set(field.name, index);
+    return index;
   }
 
   /**
@@ -232,7 +250,8 @@ export class WatchCache {
     await this.#waitUntilReady();
     if (version !== undefined)
       return this.#createWatch(this.#broadcaster.watchAfter(version, watched));
-    return this.#createWatch(this.#broadcaster.watchFromNow(watched), this.#range(range));
+    const initial = this.#range({ ...range, watched });
+    return this.#createWatch(this.#broadcaster.watchFromNow(watched), initial);
   }
 
   /** Watches changes from now on, without initial objects. */
@@ -340,6 +359,7 @@ export class WatchCache {
     this.#broadcaster.restart(version, expiredError("too old resource version"));
     this.#objects = objects;
     this.#keys = keys;
+    this.#indexes.clear();
     this.#lastChangeVersion = version;
     this.#advance(version);
     this.#isReady = true;
@@ -356,6 +376,7 @@ export class WatchCache {
     const now = this.#createCached(stored, before);
     if (!before) this.#keys.add(key);
     this.#objects.set(key, now);
+    for (const index of this.#indexes.values()) index.update(key, before, now);
     this.#record({ version: stored.version, before, now, deleted: false });
   }
 
@@ -364,6 +385,7 @@ export class WatchCache {
     if (!before) return;
     this.#objects.delete(key);
     this.#keys.remove(key);
+    for (const index of this.#indexes.values()) index.update(key, before, undefined);
     const last = { object: before.readOnce(), version, bytes: before.bytes };
     const now = new CachedObject(last, this.#encodings, this.#packer);
     this.#record({ version, before, now, deleted: true });
