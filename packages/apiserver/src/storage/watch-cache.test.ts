@@ -268,7 +268,9 @@ describe("WatchCache", () => {
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const storage = new MemoryStorage();
         const { cache } = openCache(storage);
-        const read = vi.fn((one: KubeObject) => one.metadata.labels?.["value"] ?? "");
+        const read = vi.fn<(one: KubeObject) => string>(
+          (one) => one.metadata.labels?.["value"] ?? "",
+        );
         const field = { name: "value", read };
         const values = new Map<string, number>();
         let isIndexed = false;
