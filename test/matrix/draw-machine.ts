@@ -48,7 +48,10 @@ export function drawMachine(seed: number): DrawnMachine {
   const quirks = mapValues(QUIRKS, pickQuirk) as Quirks;
   // Only `sagong init` encrypts, which needs root and pod networks.
   const canEncrypt = row.user === "root" && row.network === "pods";
-  return { row, quirks: canEncrypt ? quirks : { ...quirks, encrypt: "no" } };
+  const encrypt = canEncrypt ? quirks.encrypt : "no";
+  // The program that delays the link to a far registry drops jumbo frames.
+  const mtu = row.registry === "far" && quirks.mtu === "9000" ? "1500" : quirks.mtu;
+  return { row, quirks: { ...quirks, encrypt, mtu } };
 }
 
 /** The row's name and the unusual quirks, such as `20,debian,root,pods,open,near ipv6=off`. */
