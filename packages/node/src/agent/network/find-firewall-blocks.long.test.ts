@@ -66,6 +66,19 @@ describe.skipIf(!canCreateNetworkNamespaces())("findFirewallBlocks()", () => {
     ]);
   });
 
+  it("reads the rules of iptables with nft if iptables cannot show them", async () => {
+    const script = 'case $0 in ip*tables) echo "not supported" >&2; exit 1 ;; esac; exec "$0" "$@"';
+    const find = (): Promise<readonly FirewallBlock[]> =>
+      findFirewallBlocks(["10.244.1.0/24"], [...network.entrance, "sh", "-c", script]);
+    await network.run("iptables-nft", "-P", "FORWARD", "DROP");
+    const blocks = await find();
+    expect(blocks).toMatchObject([
+      { cause: expect.stringContaining('"ip filter FORWARD"'), isOpenedByNode: false },
+    ]);
+    await network.run("sh", "-ec", blocks[0]?.fix ?? "");
+    expect(await find()).toEqual([]);
+  });
+
   it("suggests the firewalld command for a firewalld table", async () => {
     const [block] = await findBlocksAfterScript(
       nft("forward", "reject").replace("mine", "firewalld"),

@@ -43,7 +43,11 @@ export async function findFirewallBlocks(
   ranges: readonly string[],
   entrance: NamespacePrefix = [],
 ): Promise<readonly FirewallBlock[]> {
-  const tables = [...(await readIptables(entrance)), ...(await readNftables(entrance))];
+  const ofIptables = await readIptables(entrance);
+  const shownFamilies = ofIptables
+    .filter(({ chains }) => chains.length > 0)
+    .map(({ isIpv6 }) => (isIpv6 ? "ip6" : "ip"));
+  const tables = [...ofIptables, ...(await readNftables(shownFamilies, entrance))];
   return tables.flatMap((table) => {
     const range = ranges.find((one) => one.includes(":") === table.isIpv6);
     return table.chains.flatMap((chain) => {
@@ -101,9 +105,12 @@ async function readIptables(entrance: NamespacePrefix): Promise<readonly Table[]
 
 /**
  * Reads the nftables firewall. Skips our own tables, which may be large, and the tables of
- * iptables.
+ * iptables in `shownFamilies`. A missing iptables shows no family, although its rules still apply.
  */
-async function readNftables(entrance: NamespacePrefix): Promise<readonly Table[]> {
+async function readNftables(
+  shownFamilies: readonly string[],
+  entrance: NamespacePrefix,
+): Promise<readonly Table[]> {
   const listed = JSON.parse(
     await runInNamespace(entrance, "nft", "--json", "list", "chains"),
   ) as ListedChains;
@@ -111,7 +118,7 @@ async function readNftables(entrance: NamespacePrefix): Promise<readonly Table[]
     ({ chain: { family = "", table = "", name = "", hook } = {} }) => {
       const isFilter =
         ["ip", "ip6", "inet"].includes(family) && (hook === "forward" || hook === "input");
-      const isOfIptables = family !== "inet" && name === hook?.toUpperCase();
+      const isOfIptables = shownFamilies.includes(family) && name === hook?.toUpperCase();
       return isFilter && !isOfIptables && !table.startsWith("sagong") ? `${family} ${table}` : [];
     },
   );
