@@ -362,14 +362,15 @@ describe("a small disk for --wal-dir", () => {
     try {
       await member.start();
       await withChannel(member, async (channel) => {
-        for (let i = 0; i < 400; i++) {
-          await retryUntil("a put is taken", LIMIT_MS, () => putNumber(channel, i, 100 * KIBIBYTE));
+        // Large values can fill the disk between two periodic measurements.
+        for (let i = 0; i < 100; i++) {
+          await retryUntil("a put is taken", LIMIT_MS, () => putNumber(channel, i, MEBIBYTE));
         }
         await retryUntil("a put is refused", LIMIT_MS, async () => {
           fillDisk(disk, 2 * MEBIBYTE);
           await expect(putNumber(channel, 0)).rejects.toThrow("space exceeded");
         });
-        expect(await keysOf(channel)).toEqual(numbers(400));
+        expect(await keysOf(channel)).toEqual(numbers(100));
         rmSync(join(disk, "rest"));
         await retryUntil("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
       });

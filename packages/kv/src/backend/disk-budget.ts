@@ -22,6 +22,14 @@ import type { DatabaseFiles } from "./databases.js";
 export interface DiskMeasurement extends DiskReserve {
   /** Space in addition to `freeBytes` that the file system keeps for root, if this process is root. */
   readonly privilegedBytes?: number;
+  /** Free space of the log's own disk, if it has one. */
+  readonly logFreeBytes?: number;
+}
+
+/** The disk space for puts. */
+export interface PutRoom extends DiskReserve, Pick<DiskMeasurement, "logFreeBytes"> {
+  /** Space that an empty store would not need, besides its own size. Default: 0. */
+  readonly derivedBytes?: number;
 }
 
 /** The database, as the budget sees it. */
@@ -133,18 +141,18 @@ export class DiskBudget implements BackendSpace {
   }
 
   /** Call it after each periodic measurement. Returns the space for puts, including the reserve. */
-  update(keys: KeyTotals, members: number): DiskReserve & { readonly derivedBytes: number } {
+  update(keys: KeyTotals, members: number): PutRoom {
     const tombstoneBytes = tombstoneBytesOf(keys);
     const faded = this.#updates++ === 0 ? 0 : FADING * this.#tombstoneBytes;
     this.#tombstoneBytes = Math.max(tombstoneBytes, faded);
     this.#sharers = Math.min(Math.max(members, 1), SHARERS_MAX);
     this.#hasKeys = keys.keys > 0;
     this.#user?.onUpdate();
-    const { totalBytes, privilegedBytes = 0 } = this.#disk;
+    const { privilegedBytes = 0, ...disk } = this.#disk;
     const heldBytes = this.#hasKeys ? (this.#user?.heldBytes() ?? 0) : 0;
     const keptBytes = this.#sharers * tombstoneBytes + heldBytes;
     const freeBytes = this.#freeBytes - privilegedBytes - keptBytes;
-    return { totalBytes, freeBytes, derivedBytes: keptBytes + (this.#user?.indexBytes() ?? 0) };
+    return { ...disk, freeBytes, derivedBytes: keptBytes + (this.#user?.indexBytes() ?? 0) };
   }
 
   /** Writes the missing ballast if the disk can spare the space. */

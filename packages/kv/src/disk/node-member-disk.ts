@@ -147,7 +147,8 @@ async function measureFullerDisk(
   const data = await measureDiskSpace(root, []);
   if (walDir === undefined) return data;
   const log = await measureDiskSpace(walDir, []);
-  return freeReserves(log) < Math.min(freeReserves(data), LOG_RESERVES) ? log : data;
+  const fuller = freeReserves(log) < Math.min(freeReserves(data), LOG_RESERVES) ? log : data;
+  return { ...fuller, logFreeBytes: log.freeBytes };
 }
 
 function freeReserves(disk: DiskMeasurement): number {

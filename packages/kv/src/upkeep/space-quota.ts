@@ -10,7 +10,6 @@
  */
 import {
   type Clock,
-  type DiskReserve,
   errorText,
   type Logger,
   bytesNeededToResume,
@@ -18,18 +17,13 @@ import {
   type Timer,
   untilNextPeriod,
 } from "@sagong/base";
+import type { PutRoom } from "../backend/disk-budget.js";
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { Shortage } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
 import type { KeyTotals } from "../mvcc/keys/index-entry.js";
 import type { HeapUse } from "./heap-use.js";
 import { UnguardedQuota } from "./unguarded-quota.js";
-
-/** The disk space for puts (backend/disk-budget.ts). */
-interface PutRoom extends DiskReserve {
-  /** Space that an empty store would not need, besides its own size. Default: 0. */
-  readonly derivedBytes?: number;
-}
 
 interface QuotaOptions {
   /** A negative value means that only the disk limits the size. */
@@ -218,7 +212,9 @@ export class Quota {
     const { quotaBytes } = this.#options;
     const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes - this.#chargedBytes;
     const ofDisk = this.#room.freeBytes - reserveBytesOf(this.#room);
-    return Math.min(ofQuota, ofDisk / DISK_BYTES_PER_BYTE);
+    // A fast writer must not fill the log's own disk between two measurements.
+    const ofLog = (this.#room.logFreeBytes ?? Infinity) / 2;
+    return Math.min(ofQuota, ofDisk / DISK_BYTES_PER_BYTE, ofLog);
   }
 
   #raiseAlarm(): void {
