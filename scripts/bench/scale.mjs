@@ -24,6 +24,8 @@ The exit code is 1 if a write to this build fails.
   --idle N         seconds of each of the three idle phases (default 30)
   --rest N         seconds between the start and the first idle phase (default 90)
   --settle N       seconds after each busy phase that still count for it (default 10)
+  --steady         waits until the update's history is compacted, and lets the last idle phase
+                   last from one compaction to the next. Adds 16 minutes to each control plane
   --limit N        seconds after which a phase fails (default 3600)
   --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
   --port-offset N  number to add to every port (default 29000)
@@ -42,6 +44,7 @@ const { flags } = readCommandLine(HELP, {
   // A store member writes its ballast a minute after its start.
   rest: { type: "whole", default: 90, min: 0 },
   settle: { type: "whole", default: 10, min: 0 },
+  steady: { type: "boolean" },
   limit: { type: "whole", default: 3_600 },
   node: { type: "string", default: process.execPath },
   "port-offset": { type: "whole", default: 29_000, min: 0 },

@@ -19,7 +19,7 @@ import { WriteProber } from "./write-prober.mjs";
 
 /**
  * @typedef {Record<"nodes" | "pods" | "writes" | "idle" | "rest" | "settle" | "limit" | "portOffset", number>
- *   & { node: string, etcd: string, before: string | undefined, original: string | undefined }} Options
+ *   & { node: string, etcd: string, steady?: boolean | undefined, before: string | undefined, original: string | undefined }} Options
  * @typedef {Awaited<ReturnType<typeof runPhases>>} ScaleRecord
  * @typedef {Awaited<ReturnType<typeof measurePlane>>} PlaneRecord
  * @typedef {import("./measured-cluster.mjs").Plane} Plane
@@ -32,6 +32,10 @@ import { WriteProber } from "./write-prober.mjs";
 const SAMPLE_MS = 3_000;
 const SAMPLES_PER_PROGRESS_LINE = 5;
 const UPDATED_SHARE = 0.1;
+/** The API server records and compacts the store's history at this interval. */
+const COMPACTION_MS = 300_000;
+/** A write is recorded within one interval, and compacted by the next run, which takes a while. */
+const COMPACTED_AFTER_MS = 2 * COMPACTION_MS + 60_000;
 
 /**
  * @param {Options} options
@@ -94,7 +98,7 @@ export async function runPhases(options, save) {
  * @param {Options & Record<"apps" | "updated", readonly import("./workload.mjs").App[]>} options
  */
 async function measurePlane(name, start, options) {
-  const { apps, updated, settle } = options;
+  const { apps, updated, settle, steady } = options;
   const began = performance.now();
   const plane = await start();
   const startSeconds = secondsSince(began);
@@ -122,11 +126,13 @@ async function measurePlane(name, start, options) {
     const createApps = () => prober.during(user.create(apps));
     const create = await run("create pods until all are ready", createApps, settle);
     const update = await run("rolling update", () => prober.during(user.update(updated)), settle);
-    const idle = await run("idle", () => prober.during(wait()));
+    const rest = () => prober.during(sleep(COMPACTED_AFTER_MS));
+    const compact = steady ? [await run("wait for the compaction", rest)] : [];
+    const idle = await run("idle", () => prober.during(steady ? sleep(COMPACTION_MS) : wait()));
     return {
       plane: name,
       startSeconds,
-      phases: [empty, register, nodes, create, update, idle].map(({ phase }) => phase),
+      phases: [empty, register, nodes, create, update, ...compact, idle].map(({ phase }) => phase),
       units: unitsOf({ empty, nodes, create, idle }, options.pods),
       lostLeases: await plane.countLostLeases(),
       unreadyNodes: user.unreadyNodes,

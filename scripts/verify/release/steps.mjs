@@ -216,7 +216,7 @@ export const STEPS = [
     name: "bench-plane",
     tools: [NODE, "kube-apiserver", "kube-controller-manager", "kube-scheduler"],
   },
-  benchmark("scale --limit 7200", 50, "a cluster of Kubernetes' largest size"),
+  benchmark("scale --steady --limit 7200", 50, "a cluster of Kubernetes' largest size"),
 ];
 
 /** @param {string} words @param {number} minutes @param {string} checks @returns {Step} */
