@@ -74,20 +74,18 @@ async function useCluster(stage: Stage, noteTraces: () => Promise<void>): Promis
   const startedMs = performance.now();
   // Only the shell writes to standard error, for example fish about a missing home.
   const { code, stdout: said, stderr } = await user.run(startCommand(stage));
-  const tookMs = performance.now() - startedMs;
   if (code !== 0) {
     const [first = ""] = said.split("\n").filter((line) => !/ … (?:[\d.]+ s|failed)?$/.test(line));
     assert.ok(
       isExcused(first, quirks),
       `the first message has no cause and cure:\n${said}${stderr}`,
     );
-    const timing = `after ${(tookMs / 1000).toFixed(1)} s at load ${loadavg()[0]?.toFixed(1)}`;
-    assert.ok(tookMs <= MESSAGE_LIMIT_MS, `the message came only ${timing}`);
-    return `refused ${timing}: ${first}`;
+    return `refused ${checkMessageTime(startedMs)}: ${first}`;
   }
   try {
-    const done = await runJobs(stage, said);
-    await noteTraces();
+    const isBlocked = isFirewallClosed(stage);
+    const done = await (isBlocked ? awaitFirewallAdvice(stage, startedMs) : runJobs(stage, said));
+    if (!isBlocked) await noteTraces();
     report("stop");
     await typeInShell(stage, "sagong stop");
     return done;
@@ -96,6 +94,32 @@ async function useCluster(stage: Stage, noteTraces: () => Promise<void>): Promis
     await user.run("sagong stop");
     throw new Error(`${String(cause)}\n${said}\n${state}`, { cause });
   }
+}
+
+/** A node opens the machine's firewall with iptables. An ordinary user's pods do not pass it. */
+function isFirewallClosed({ row, quirks }: Stage): boolean {
+  const passesFirewall = row.user === "root" && row.network === "pods";
+  return passesFirewall && row.firewall === "drop" && quirks.missing === "iptables";
+}
+
+/** The pod check runs beside the started cluster, and reports in its output. */
+async function awaitFirewallAdvice({ user }: Stage, startedMs: number): Promise<string> {
+  await eventually("the pod check names the firewall's rule", async () =>
+    assert.match(await readStartOutput(user), /has the policy drop[^]*nft 'insert rule/),
+  );
+  return `the pod check named the firewall's rule ${checkMessageTime(startedMs)}`;
+}
+
+/** Returns how long the message took, in words. */
+function checkMessageTime(startedMs: number): string {
+  const tookMs = performance.now() - startedMs;
+  const timing = `after ${(tookMs / 1000).toFixed(1)} s at load ${loadavg()[0]?.toFixed(1)}`;
+  assert.ok(tookMs <= MESSAGE_LIMIT_MS, `the message came only ${timing}`);
+  return timing;
+}
+
+function readStartOutput(user: Stage["user"]): Promise<string> {
+  return user.runOrThrow("cat init.log .sagong/log/start.log 2>/dev/null || true");
 }
 
 /** `sagong init` has no `--detach`. Its file `env` appears when the cluster is ready. */
@@ -111,7 +135,7 @@ async function runJobs(stage: Stage, said: string): Promise<string> {
   const { row, quirks, root, user, project, report } = stage;
   report("capacity");
   await checkCapacity(stage);
-  const summary = await user.runOrThrow("cat init.log .sagong/log/start.log 2>/dev/null || true");
+  const summary = await readStartOutput(user);
   const hasImages = !isExcused(`${said}${summary}`, { missing: quirks.missing });
   // `sagong init` has one member, so no other leader can be elected.
   const hasThreeMembers = quirks.encrypt === "no";

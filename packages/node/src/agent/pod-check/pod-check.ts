@@ -10,7 +10,7 @@ import { podCheckFailure, type PodCheckResult, type PodCheckStep } from "@sagong
 import type { Node, Service } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
 import type { NodeAgentOptions } from "../agent-options.js";
-import { findFirewallBlocks } from "../network/find-firewall-blocks.js";
+import { findFirewallBlocks, type FirewallBlock } from "../network/find-firewall-blocks.js";
 import { rangesOf } from "../network/plan-routes.js";
 import { CLUSTER_DOMAIN } from "../pods/open-pods.js";
 import { hasOciRuntime, type ProbeDependencies, removeProbePods } from "./probe-pod.js";
@@ -119,13 +119,21 @@ export class PodCheck {
     if (network?.hasRoutes === false) return skippedResult("Other CNI plug-ins connect the pods");
     await this.#allowed;
     if (signal.aborted) return skippedResult("The node is stopping");
-    const steps = await runProbes(this.#plan(), { ...this.#dependencies, signal }).catch(
+    const plan = this.#plan(await this.#choosePatienceMs());
+    const steps = await runProbes(plan, { ...this.#dependencies, signal }).catch(
       (error: unknown) => [failedStartStep(`its pod cannot be removed: ${errorText(error)}`)],
     );
     return { steps, causes: await this.#findFailureCauses(steps) };
   }
 
-  #plan(): ProbePlan {
+  /** Waiting does not help against a firewall, so the user learns of it early. */
+  async #choosePatienceMs(): Promise<number> {
+    if (this.#last) return STEP_TIMEOUT_MS;
+    const isBlocked = (await this.#readFirewall()).some(({ isOpenedByNode }) => !isOpenedByNode);
+    return isBlocked ? STEP_TIMEOUT_MS : FIRST_STEP_TIMEOUT_MS;
+  }
+
+  #plan(patienceMs: number): ProbePlan {
     const { network, clusterDns: servers = [], clusterDomain = CLUSTER_DOMAIN } = this.#options;
     const { spec } =
       this.#dependencies
@@ -138,7 +146,7 @@ export class PodCheck {
     const hasServices = servers.length > 0;
     return {
       folder: this.#folder,
-      patienceMs: this.#last ? STEP_TIMEOUT_MS : FIRST_STEP_TIMEOUT_MS,
+      patienceMs,
       hasPeer: network !== undefined,
       name: hasServices ? { text: `kubernetes.default.svc.${clusterDomain}`, servers } : undefined,
       service: hasServices && host && port ? { host, port } : undefined,
@@ -146,12 +154,16 @@ export class PodCheck {
   }
 
   async #findFailureCauses(steps: readonly PodCheckStep[]): Promise<PodCheckResult["causes"]> {
-    const { node, logger } = this.#dependencies;
-    const self = node();
     const isBlocked = steps.some(
       ({ name, outcome }) => name !== "container" && outcome === "failed",
     );
-    if (!isBlocked || !self || !this.#options.network) return [];
+    return isBlocked ? this.#readFirewall() : [];
+  }
+
+  async #readFirewall(): Promise<readonly FirewallBlock[]> {
+    const { node, logger } = this.#dependencies;
+    const self = node();
+    if (!self || !this.#options.network) return [];
     return findFirewallBlocks(rangesOf(self)).catch((error: unknown) => {
       logger.warn("the firewall cannot be read", { error: errorText(error) });
       return [];
