@@ -1,14 +1,16 @@
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { createServer as createHttpsServer } from "node:https";
+import { createServer as createHttpsServer, get } from "node:https";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import type { Duplex } from "node:stream";
 import { gzipSync } from "node:zlib";
+import { VirtualClock } from "@sagong/base";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
+import { createAgent } from "./create-agent.js";
 import type { Kubeconfig } from "./kubeconfig.js";
 import { RestConnection } from "./rest-connection.js";
 
@@ -261,6 +263,32 @@ describe("with a proxy", () => {
     await once(socket.resume(), "end");
     socket.destroy();
   });
+});
+
+it("gives up on a handshake after ten seconds, but not on an open connection", async () => {
+  const { ca, issue } = testAuthority();
+  const secure = createHttpsServer(issue({ addresses: ["127.0.0.1"] }));
+  const server = createTcpServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const clock = new VirtualClock();
+  const { signal } = new AbortController();
+  const agent = createAgent({ ...config, server: url, caData: ca }, signal, clock);
+  onTestFinished(() => {
+    agent.destroy();
+    server.close();
+  });
+
+  const answered = once(get(url, { agent }), "response");
+  secure.emit("connection", (await once(server, "connection"))[0]);
+  const [, response] = await once(secure, "request");
+  const unanswered = once(get(url, { agent }), "response");
+  await once((await once(server, "connection"))[0], "data");
+  clock.advance(10_000);
+
+  await expect(unanswered).rejects.toThrow("TLS handshake timeout");
+  response.end();
+  expect((await answered)[0].statusCode).toBe(200);
 });
 
 it("trusts a kubeconfig's intermediate CA without its root", async () => {
