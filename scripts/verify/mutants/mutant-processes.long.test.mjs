@@ -13,6 +13,8 @@ const FAST = [
   "sent-events-stay-in-the-buffer",
   "txn-needs-one-comparison",
   "lease-never-ends",
+  // Few seeds catch this one, so a change of the simulator can outdate its seed.
+  "elects-by-an-older-group",
 ];
 const LIMITS = { seeds: 10, budgetMs: 120_000 };
 /** Long enough for a busy machine. */
