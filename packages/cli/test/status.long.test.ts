@@ -1,11 +1,14 @@
 /** `sagong status`, and the summary of `sagong why`, with a real API server. */
 import { execFile } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { ApiError } from "@sagong/api";
 import type { Io } from "@sagong/base/terminal";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import { openSession } from "@sagong/client/session";
+import { startAnsweringServer } from "@sagong/fixtures/answering-server";
 import { readClusterStatus } from "@sagong/insight/status";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import { deleteCommand } from "../src/objects/delete.js";
 import { rolloutCommand } from "../src/objects/rollout.js";
@@ -109,6 +112,18 @@ it("sagong status shows the incident, the apps and the latest changes", async ()
     incidents: [],
     apps: [{ name: "test-1", workloads: [{ name: "web", state: "healthy" }] }],
   });
+});
+
+it("sagong status names the store if it does not answer", async () => {
+  const error = new ApiError("Timeout", "etcdserver: request timed out: Deadline exceeded");
+  const silent = await startAnsweringServer(() => ({ code: 504, body: error.toStatus() }));
+  onTestFinished(() => silent.close());
+  const path = `${cluster.dir}/silent.kubeconfig`;
+  const text = readFileSync(cluster.kubeconfig, "utf8");
+  writeFileSync(path, text.replace(/https:\/\/[\w.:]+/, silent.url));
+  const { code, err } = await cluster.run(statusCommand, ["--kubeconfig", path]);
+  expect(err).toMatch(/^Error from server \(Timeout\): .*\n.*majority.*`sagong doctor`/);
+  expect(code).toBe(1);
 });
 
 it("explains only what looks unhealthy if there are too many pods, and says so", async () => {

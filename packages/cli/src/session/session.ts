@@ -2,6 +2,7 @@
  * Common code of all commands about objects: parses the command line, connects according to flags
  * and kubeconfig, runs the command, and prints its error.
  */
+import { ApiError } from "@sagong/api";
 import { anySignal, quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
@@ -33,6 +34,10 @@ import type { Command as Program, Option } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { similarCommand } from "../similar-command.js";
 import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
+
+const STORE_IS_SILENT = /^(?:etcdserver: request timed out|the store is not available)/;
+const STORE_ADVICE =
+  "The store needs a majority of its members. To check them, run `sagong doctor` on one of their machines.";
 
 export interface ObjectCommand<F> {
   /** Name after `sagong`: `get` or `rollout status`. */
@@ -93,6 +98,8 @@ async function runObjectCommand<F>(
 }
 
 function lineWithHint(error: unknown): string {
+  if (error instanceof ApiError && STORE_IS_SILENT.test(error.message))
+    return `${errorLine(error)}\n${STORE_ADVICE}`;
   const similar =
     error instanceof UnknownTypeError && similarCommand(error.word.toLowerCase(), error.known);
   return `${errorLine(error)}${similar ? ` (did you mean ${similar}?)` : ""}`;
