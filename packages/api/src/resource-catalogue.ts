@@ -25,6 +25,7 @@ export class ResourceCatalogue {
   /** Ordered by the time at which each kind was first added. Replacing a kind keeps its position. */
   readonly #byName: Map<string, ServedDefinition>;
   readonly #listeners = new Set<(change: CatalogueChange) => void>();
+  readonly #hidden = new WeakSet<ServedDefinition>();
   #whole: Promise<void> | undefined;
 
   constructor(definitions: readonly ServedDefinition[] = BUILT_IN_KINDS) {
@@ -37,7 +38,15 @@ export class ResourceCatalogue {
 
   /** The kinds that discovery and OpenAPI show. */
   get listed(): readonly ServedDefinition[] {
-    return this.all.filter(({ isUnlisted }) => !isUnlisted);
+    return this.all.filter((kind) => !kind.isUnlisted && !this.#hidden.has(kind));
+  }
+
+  /** Hides a served kind from discovery and OpenAPI, or shows it again. */
+  setHidden(kind: ServedDefinition, isHidden: boolean): void {
+    if (this.#hidden.has(kind) === isHidden) return;
+    if (isHidden) this.#hidden.add(kind);
+    else this.#hidden.delete(kind);
+    this.#notify({ added: [kind], removed: [] });
   }
 
   find(identity: ResourceIdentity): ServedDefinition | undefined {

@@ -119,6 +119,23 @@ const object = (kind: string, name: string, spec: Tree): Tree => ({
   spec,
 });
 
+it("serves a resource before it is established, and lists it only afterwards", async () => {
+  const { client } = server.cluster;
+  const update = client.update.bind(client);
+  const isListed = async () =>
+    JSON.stringify((await send("GET", "/apis/example.com/v1")).json()).includes('"kayaks"');
+  const seen: unknown[] = [];
+  vi.spyOn(client, "update").mockImplementationOnce(async (...words) => {
+    seen.push((await send("GET", path("kayaks"))).status, await isListed());
+    return update(...words);
+  });
+
+  await createDefinition("kayaks", "Kayak");
+
+  expect(seen).toEqual([200, false]);
+  expect(await isListed()).toBe(true);
+});
+
 describe("defaults that a write does not set", () => {
   const version = (name: string, size: Tree): Tree => {
     const status = {

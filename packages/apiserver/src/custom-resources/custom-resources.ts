@@ -4,7 +4,8 @@
  * definition is removed, the server deletes the definition's objects.
  *
  * CR1 A definition is served by this server before its condition "Established" is set, so that clients
- *     that wait for it can use the resource.
+ *     that wait for it can use the resource. Discovery shows it only afterwards, so that clients that
+ *     wait for discovery can update the definition without a conflict.
  * CR2 A definition is only removed after its last object. The exception is a definition of a built-in
  *     resource: its objects stay, and the built-in kind serves them.
  */
@@ -85,7 +86,7 @@ export class CustomResources {
     now: Stored<CustomResourceDefinition> | undefined,
     before: Stored<CustomResourceDefinition> | undefined,
   ): void {
-    if (now && isServed(now)) this.#tryServe(now);
+    if (now && isServed(now) && this.#tryServe(now)) this.#served.setHidden(name, false);
     if (!now) this.#served.remove(name);
     this.#queue.add(name);
     // A change of accepted names may affect the other definitions of the group.
@@ -133,8 +134,10 @@ export class CustomResources {
     };
     if (equalTrees(now.status, definition.status)) return;
     if (isServed(now) && !this.#tryServe(now)) return;
+    if (!isServed(definition)) this.#served.setHidden(name, true);
     await pause();
-    await this.#writeStatus(now);
+    const isStored = await this.#writeStatus(now);
+    if (isStored && isServed(now)) this.#served.setHidden(name, false);
   }
 
   async #finalizeDefinition(definition: CustomResourceDefinition): Promise<void> {
@@ -168,14 +171,16 @@ export class CustomResources {
 
   /**
    * Writes the status based on this version of the definition. If another server has changed the
-   * definition, the informer reports the new version.
+   * definition, the result is false, and the informer reports the new version.
    */
-  async #writeStatus(definition: CustomResourceDefinition): Promise<void> {
+  async #writeStatus(definition: CustomResourceDefinition): Promise<boolean> {
     try {
       const options = { subresource: "status" };
       await this.#dependencies.client.update(CUSTOM_RESOURCE_DEFINITIONS, definition, options);
+      return true;
     } catch (error) {
       if (!isApiError(error, "Conflict", "NotFound")) throw error;
+      return false;
     }
   }
 

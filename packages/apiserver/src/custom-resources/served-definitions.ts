@@ -77,6 +77,13 @@ export class ServedDefinitions {
     this.#swapKinds(before?.kinds ?? this.#replacedBy(definition), now.kinds);
   }
 
+  /** Hides the definition's kinds from discovery, or shows them. A built-in resource always shows. */
+  setHidden(name: string, isHidden: boolean): void {
+    const served = this.#served.get(name);
+    if (!served || this.isBuiltIn(served.definition)) return;
+    for (const kind of served.kinds) this.#dependencies.catalogue.setHidden(kind, isHidden);
+  }
+
   remove(name: string): void {
     const served = this.#served.get(name);
     if (!served) return;
