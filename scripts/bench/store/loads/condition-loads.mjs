@@ -147,14 +147,20 @@ async function call({ generator, seconds, valueBytes, say }, endpoint, job) {
 }
 
 /**
- * Runs work on the leader, and adds up its failures and the elections.
+ * Runs work on the leader, and adds up its failures and the elections. A store that has failed and
+ * still does not answer has an unknown number of elections.
  * @param {Cluster} cluster
  * @param {(endpoint: string) => Promise<Record<string, number> & { failures: number }>} work
  */
 async function countFaults(cluster, work) {
   const before = await withStore(cluster.endpoints, headerOf);
   const figures = await work((await leaderOf(cluster)).endpoint);
-  const elections = (await withStore(cluster.endpoints, headerOf)).raftTerm - before.raftTerm;
+  const after = await withStore(cluster.endpoints, headerOf).catch((error) => {
+    if (figures.failures === 0) throw error;
+    console.error(`${cluster.kind} still does not answer: ${String(error)}`);
+  });
+  if (!after) return { ...figures, elections: Number.NaN, faults: figures.failures };
+  const elections = after.raftTerm - before.raftTerm;
   return { ...figures, elections, faults: elections + figures.failures };
 }
 
@@ -201,7 +207,8 @@ async function deleteWatchedKeys(cluster, context) {
     }
     const status = readFileSync(`/proc/${child?.pid}/status`, "utf8");
     const peakMiB = Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1024;
-    return { peakMiB, livezMs, ms: performance.now() - began, failures };
+    const ms = events === undefined ? Number.NaN : performance.now() - began;
+    return { peakMiB, livezMs, ms, failures };
   });
 }
 
@@ -236,7 +243,12 @@ async function findSlowestAnswer(url, signal) {
   let slowestMs = 0;
   while (!signal.aborted) {
     const words = ["-sS", "--noproxy", "*", "-o", "/dev/null", "-w", "%{time_total}", url];
-    const { stdout } = await promisify(execFile)("curl", words);
+    const began = performance.now();
+    const { stdout } = await promisify(execFile)("curl", words, { signal }).catch((error) => {
+      if (!signal.aborted) throw error;
+      // The answer would have taken at least this long.
+      return { stdout: String((performance.now() - began) / 1_000) };
+    });
     slowestMs = Math.max(slowestMs, 1_000 * Number(stdout));
     await sleep(LIVEZ_PAUSE_MS);
   }
