@@ -5,6 +5,18 @@ import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
 
 export const ALARM_BUGS: readonly KnownBug[] = [
   {
+    // It uses another library for the text form of messages.
+    name: "etcd since 3.7 has other spaces in the alarms of its status",
+    beginsIn: 7,
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ ours, theirs }) =>
+      differingParts(ours, theirs).every(
+        (part) =>
+          part.path.startsWith("answer.errors.") &&
+          String(part.ours).replaceAll(" ", "") === String(part.theirs).replaceAll(" ", ""),
+      ),
+  },
+  {
     name: "etcd before 3.6 goes by the last of two alarms alone, and by neither when one has ended",
     goneIn: 6,
     endsProgram: true,

@@ -9,10 +9,9 @@ const FUTURE = "11 etcdserver: mvcc: required revision is a future revision";
 /** Errors of ranges and of puts. */
 const UNREADABLE: ReadonlySet<unknown> = new Set([COMPACTED, FUTURE]);
 
-const UNWRITABLE: ReadonlySet<unknown> = new Set([
-  "5 etcdserver: requested lease not found",
-  "3 etcdserver: key not found",
-]);
+const NO_LEASE = "5 etcdserver: requested lease not found";
+const NO_KEY = "3 etcdserver: key not found";
+const UNWRITABLE: ReadonlySet<unknown> = new Set([NO_LEASE, NO_KEY]);
 
 /** Sagong's errors for a lease that ended while it waited. */
 const EXPIRED: Readonly<Record<Contest["service"], string>> = {
@@ -44,6 +43,29 @@ export const KEY_BUGS: readonly KnownBug[] = [
       UNWRITABLE.has(theirs),
   },
   {
+    // Both errors are true. Sagong follows the release that it reports, 3.6.0.
+    name: "etcd since 3.7 checks the lease of a transaction's put before its key",
+    beginsIn: 7,
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ step, ours, theirs }) =>
+      step?.kind === "call" &&
+      step.path === KvService.methods.txn.path &&
+      ours === NO_KEY &&
+      theirs === NO_LEASE,
+  },
+  {
+    // Its index does not know the leases.
+    name: "etcd since 3.7 omits the leases in a range of only keys",
+    beginsIn: 7,
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ step, ours, theirs }) =>
+      step?.kind === "call" &&
+      asksOnlyForKeys(step.request) &&
+      differingParts(ours, theirs).every(
+        (part) => /\.kvs\.\d+\.lease$/.test(part.path) && part.theirs === 0n,
+      ),
+  },
+  {
     name: "etcd gives a lock or the lead to who has waited for it, though its lease has ended",
     goneIn: Number.POSITIVE_INFINITY,
     isMet: ({ step, ours, theirs }) => {
@@ -62,3 +84,9 @@ export const KEY_BUGS: readonly KnownBug[] = [
     },
   },
 ];
+
+/** Whether a range, or any range of a transaction, has `keysOnly`. */
+function asksOnlyForKeys(request: unknown): boolean {
+  if (!isObjectOrArray(request) || request instanceof Uint8Array) return false;
+  return request["keysOnly"] === true || Object.values(request).some(asksOnlyForKeys);
+}

@@ -15,6 +15,8 @@ export interface AnsweredStep {
 
 export interface KnownBug {
   readonly name: string;
+  /** The first minor release of etcd 3 with the bug. Default: the oldest. */
+  readonly beginsIn?: number;
   /** The first minor release of etcd 3 without the bug. */
   readonly goneIn: number;
   /** Whether the servers may have different states afterwards. Default: only the answers differ. */

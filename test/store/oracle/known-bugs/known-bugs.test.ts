@@ -250,3 +250,15 @@ describe("a permission that is granted twice", () => {
     expect(bugOf(stateWith('["a", ""]: 0', '["b", ""]: 1'))).toBeUndefined();
   });
 });
+
+it("etcd since 3.7 may omit the lease in a range of only keys, and nothing else", () => {
+  const ours = { kvs: [{ version: 1, lease: 3n }] };
+  const bugOf = (keysOnly: boolean, kv: object, minor = 7): string | undefined => {
+    const step = callStep(KvService.methods.range, { keysOnly });
+    return knownBugOf(minor, { step, ours, theirs: { kvs: [kv] } });
+  };
+  expect(bugOf(true, { version: 1, lease: 0n })).toMatch(/omits the leases/);
+  expect(bugOf(true, { version: 1, lease: 0n }, 6)).toBeUndefined();
+  expect(bugOf(false, { version: 1, lease: 0n })).toBeUndefined();
+  expect(bugOf(true, { version: 2, lease: 0n })).toBeUndefined();
+});

@@ -23,7 +23,9 @@ const KNOWN_BUGS: readonly KnownBug[] = [
 
 /** `minor` is the original's minor release, for example 4 for 3.4.23. */
 export function knownBugOf(minor: number, answered: AnsweredStep): string | undefined {
-  return KNOWN_BUGS.find((bug) => minor < bug.goneIn && bug.isMet(answered))?.name;
+  return KNOWN_BUGS.find(
+    ({ beginsIn = 0, goneIn, isMet }) => minor >= beginsIn && minor < goneIn && isMet(answered),
+  )?.name;
 }
 
 /** Whether a program must end after the known bug with this name. */

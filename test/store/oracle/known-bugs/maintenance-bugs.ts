@@ -1,7 +1,7 @@
 /** Known bugs of etcd in hashes, downgrades and missing methods. */
 import { type HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
-import { isObjectOrArray } from "../step.js";
+import { differingParts, isObjectOrArray } from "../step.js";
 import { type KnownBug, COMPACTED } from "./known-bug.js";
 
 export const MAINTENANCE_BUGS: readonly KnownBug[] = [
@@ -36,5 +36,15 @@ export const MAINTENANCE_BUGS: readonly KnownBug[] = [
     name: "etcd before 3.6 refuses to cancel a downgrade that does not exist",
     goneIn: 6,
     isMet: ({ theirs }) => String(theirs).endsWith("no inflight downgrade job"),
+  },
+  {
+    // This is no mistake. Sagong reports the release 3.6.0.
+    name: "etcd since 3.7 answers a downgrade with its own version",
+    beginsIn: 7,
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ step, ours, theirs }) =>
+      step?.kind === "call" &&
+      step.path === MaintenanceService.methods.downgrade.path &&
+      differingParts(ours, theirs).every(({ path }) => path === "answer.version"),
   },
 ];
