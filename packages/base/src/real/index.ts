@@ -26,7 +26,7 @@ export {
 } from "./remove-tree.js";
 export { readStream } from "./read-stream.js";
 export { waitForDrain } from "./wait-for-drain.js";
-export { replaceFile, replaceFileDurably } from "./platform/replace-file.js";
+export { replaceFile, replaceFileDurably, replaceSharedFile } from "./platform/replace-file.js";
 export { renamePath, renamePathSync } from "./platform/rename-path.js";
 export { pollPipeEnd } from "./platform/poll-pipe-end.js";
 export { kubeconfigHomes } from "./platform/kubeconfig-homes.js";

@@ -7,7 +7,7 @@ import {
   X509Certificate,
 } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { replaceSharedFile } from "@sagong/base/real";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
 
@@ -85,6 +85,7 @@ export function writePair(dir: string, name: string, pair: KeyPair): void {
   }
 }
 
+/** The API server and the process that has started it renew the same files, at the same moments. */
 export function writeFile(path: string, text: string, mode: number): void {
-  replaceFile(path, text, mode);
+  replaceSharedFile(path, text, mode);
 }

@@ -42,6 +42,15 @@ describe("openPki()", () => {
     expect(statSync(join(dir, "pki")).mode & 0o777).toBe(0o700);
   });
 
+  it("renews a pair without the temporary file of another process that renews it", async () => {
+    const before = (await open()).apiServer;
+    const theirs = join(dir, "pki", "apiserver.key.tmp");
+    writeFileSync(theirs, "not renamed yet");
+    clock.advance(360 * DAY_MS);
+    expect((await open()).apiServer).not.toEqual(before);
+    expect(readFileSync(theirs, "utf8")).toBe("not renamed yet");
+  });
+
   it("the API server's certificate covers loopback and its advertised addresses", async () => {
     const certificate = new X509Certificate((await open(["192.0.2.7", "0.0.0.0"])).apiServer.cert);
     for (const ip of ["127.0.0.1", "::1", "192.0.2.7"]) expect(certificate.checkIP(ip)).toBe(ip);

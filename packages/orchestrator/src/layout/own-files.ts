@@ -57,7 +57,7 @@ const FOREIGN_LIST = ".sagong-keeps";
 const FINDER = ".DS_Store";
 
 function fileNamePattern(pattern: string): RegExp {
-  return new RegExp(String.raw`^(?:${pattern})(?:\.tmp)?$`);
+  return new RegExp(String.raw`^(?:${pattern})(?:(?:\.\d+)?\.tmp)?$`);
 }
 
 /** Returns the names in a data folder that Sagong made. */

@@ -2,7 +2,7 @@
  * Renews a cluster's certificates while it runs: in its folder, in its kubeconfigs, and in the
  * servers of this process.
  */
-import type { Clock } from "@sagong/base";
+import type { Clock, Logger } from "@sagong/base";
 import {
   type ClusterPki,
   type KeyPair,
@@ -53,7 +53,8 @@ export function renewClusterCertificates(
     if (pki.ca !== published) await publishCa(pki.ca);
     published = pki.ca;
   };
-  return renewCertificates(renew, { clock, logger: { warn: say } });
+  const warn: Logger["warn"] = (text, fields) => say(`${text}: ${String(fields?.["error"])}`);
+  return renewCertificates(renew, { clock, logger: { warn } });
 }
 
 /**

@@ -13,6 +13,13 @@ export function replaceFile(path: string, text: string, mode?: number): void {
   renamePathSync(`${path}.tmp`, path);
 }
 
+/** Like `replaceFile()`, for a file that several processes may replace at the same moment. */
+export function replaceSharedFile(path: string, text: string, mode: number): void {
+  const temporary = `${path}.${process.pid}.tmp`;
+  writeFileSync(temporary, text, { mode });
+  renamePathSync(temporary, path);
+}
+
 /**
  * Replaces a file with the content that `write` puts into `<path>.part`. Resolves with the size in
  * bytes when the content and the name are on disk. After an error or a crash, the file is complete
