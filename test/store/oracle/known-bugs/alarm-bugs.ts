@@ -5,7 +5,7 @@ import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
 
 export const ALARM_BUGS: readonly KnownBug[] = [
   {
-    // It uses another library for the text form of messages.
+    // etcd 3.7 uses another library for the text form of messages.
     name: "etcd since 3.7 has other spaces in the alarms of its status",
     beginsIn: 7,
     goneIn: Number.POSITIVE_INFINITY,
