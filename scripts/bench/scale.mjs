@@ -25,7 +25,7 @@ The exit code is 1 if a write to this build fails.
   --rest N         seconds between the start and the first idle phase (default 90)
   --settle N       seconds after each busy phase that still count for it (default 10)
   --steady         waits until the update's history is compacted, and lets the last idle phase
-                   last from one compaction to the next. Adds 16 minutes to each control plane
+                   last one compaction interval. Adds 16 minutes to each control plane
   --limit N        seconds after which a phase fails (default 3600)
   --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
   --port-offset N  number to add to every port (default 29000)
