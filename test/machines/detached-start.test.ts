@@ -1,6 +1,6 @@
 /** `sagong start --detach`, `sagong wait --for=cluster` and `sagong stop`, as a script uses them. */
 import { once } from "node:events";
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
@@ -39,6 +39,10 @@ it("a detached cluster runs until sagong stop, and is not started twice", async 
   expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining(`(process ${pid})`) });
   expect(again.stdout).toContain("already runs");
   expect(again.stderr).toContain("these flags have no effect: --nodes 2 (it has 1). To use");
+  expect(again.stderr).not.toContain("The cluster runs");
+  const lock = `${folder}/.sagong/lock`;
+  writeFileSync(lock, readFileSync(lock, "utf8").replace(/,"version":"[^"]*"/, ""));
+  expect((await sagong(...START)).stderr).toContain("The cluster runs an earlier version. To use");
   expect(await sagong("stop")).toMatchObject({ code: 0 });
   const left = listProcesses().filter(({ command }) => command.includes(folder));
   expect([...left, ...listProcesses().filter((one) => one.pid === Number(pid))]).toEqual([]);

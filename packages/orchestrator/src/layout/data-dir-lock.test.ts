@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { VirtualClock } from "@sagong/base";
+import { SAGONG_VERSION, VirtualClock } from "@sagong/base";
 import { identifyProcess } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
@@ -76,7 +76,12 @@ describe("clusterProcess()", () => {
     const own = identifyProcess(process.pid);
     expect(clusterProcess(dataDir)).toEqual({ ...own, isReady: false, isStopping: false });
     markReady(dataDir);
-    expect(clusterProcess(dataDir)).toEqual({ ...own, isReady: true, isStopping: false });
+    expect(clusterProcess(dataDir)).toEqual({
+      ...own,
+      isReady: true,
+      isStopping: false,
+      version: SAGONG_VERSION,
+    });
     markStopping(dataDir);
     expect(clusterProcess(dataDir)).toEqual({ ...own, isReady: false, isStopping: true });
     release();

@@ -4,7 +4,7 @@
  */
 import { linkSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { delay, hasCode, isRecord } from "@sagong/base";
+import { delay, hasCode, isRecord, SAGONG_VERSION } from "@sagong/base";
 import {
   identifyProcess,
   isSameProcess,
@@ -30,6 +30,8 @@ export interface ClusterProcess extends ProcessIdentity {
    * Version 0.1.0 does not record them.
    */
   readonly flags?: Readonly<Record<string, string>> | undefined;
+  /** Sagong's version in the process. Set only once the cluster is ready, and not before 0.3.0. */
+  readonly version?: string | undefined;
 }
 
 /**
@@ -78,7 +80,7 @@ export function lockDataDir(dataDir: string): () => void {
 
 /** Marks this process's cluster as ready, so that waiting processes can continue. */
 export function markReady(dataDir: string, flags?: ClusterProcess["flags"]): void {
-  updateLock(dataDir, { isReady: true, flags });
+  updateLock(dataDir, { isReady: true, flags, version: SAGONG_VERSION });
 }
 
 /** Marks the lock as "stopping". This tells another start that the lock will soon be released. */
@@ -188,7 +190,8 @@ function readLock(dataDir: string): Lock | undefined {
   const flags = parseFlags(value["flags"]);
   const folder = "folder" in value ? String(value["folder"]) : undefined;
   const inode = "inode" in value ? String(value["inode"]) : undefined;
-  return { process: { pid, startTime, isReady, isStopping, flags }, folder, inode };
+  const version = "version" in value ? String(value["version"]) : undefined;
+  return { process: { pid, startTime, isReady, isStopping, flags, version }, folder, inode };
 }
 
 function parseFlags(value: unknown): ClusterProcess["flags"] {

@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { anySignal, type Clock } from "@sagong/base";
+import { anySignal, type Clock, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
@@ -40,13 +40,18 @@ export function isRunning(dataDir: string): boolean {
 
 /**
  * Waits for a cluster that another command has started. Then reports that the cluster runs, and
- * with which flags.
+ * with which version and flags.
  */
 export async function waitForExistingCluster(
   { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
   { io, clock, progress }: CommandContext,
 ): Promise<void> {
-  const { pid } = await waitForClusterReady(dataDir, { clock, signal: io.signal });
+  const { pid, version } = await waitForClusterReady(dataDir, { clock, signal: io.signal });
+  if (version !== SAGONG_VERSION) {
+    progress.say(
+      `The cluster runs ${version ?? "an earlier version"}. To use ${SAGONG_VERSION}, stop it first with \`sagong stop\`.`,
+    );
+  }
   const ignored = ignoredFlagsWarning(dataDir, given);
   if (ignored !== undefined) progress.say(ignored);
   io.out(`The cluster in ${dataDir} already runs (process ${pid}).\n${usageHint(dataDir, io)}`);
