@@ -65,6 +65,23 @@ function catchUp({ watchable }: StateFixture): void {
 
 describe("WatchableStore", () => {
   it.each([
+    { kind: "follows the changes", startRevision: 0, range: EVERYTHING.range },
+    { kind: "lags on a range", startRevision: 1, range: EVERYTHING.range },
+    { kind: "lags on one key", startRevision: 1, range: { start: "k", end: "k\0" } },
+  ])("repeats the error of a failed read for a watcher that $kind", ({ startRevision, range }) => {
+    const fixture = new StateFixture();
+    fixture.isBatching = true;
+    fixture.put("k", "1");
+    vi.spyOn(fixture.store, "previousKvBytes").mockImplementation(() => {
+      throw new Error("EIO");
+    });
+    watch(fixture, { range, startRevision, prevKv: true });
+    fixture.put("k", "2");
+    expect(() => catchUp(fixture)).toThrow("EIO");
+    expect(() => catchUp(fixture)).toThrow("EIO");
+  });
+
+  it.each([
     { start: "hot", end: "hot\0" },
     { start: "h", end: "i" },
   ])("catches up on %j in small slices, and reads no other keys", (range) => {
