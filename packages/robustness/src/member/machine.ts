@@ -118,6 +118,11 @@ export class Machine implements SimulatedMember {
     return this.#process?.waitsForSlowJob ?? false;
   }
 
+  /** Whether the member is between two slices of a long request. */
+  get isApplying(): boolean {
+    return this.#process?.composed?.state.store.phase.is("applying") ?? false;
+  }
+
   get failure(): unknown {
     return this.#failure;
   }

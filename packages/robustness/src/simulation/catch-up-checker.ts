@@ -65,6 +65,8 @@ export class CatchUpChecker {
     }
     const { term, log } = view;
     const goal = this.#goals.get(member);
+    // The link has done its part. A request that reads many blocks takes the time of the disk.
+    if (member.isApplying && status.commitIndex >= (goal?.index ?? log.committed)) return undefined;
     if (goal?.term === term && status.appliedIndex < goal.index) return goal;
     if (status.appliedIndex >= log.committed) return undefined;
     const snapshotBytes = status.commitIndex < log.snapshot.index ? leader.storedBytes : 0;

@@ -4,6 +4,7 @@
  * twice in this process, in a separate process with only the built code, and with or without
  * recorded events.
  */
+import { VirtualClock } from "@sagong/base";
 import { afterAll, describe, expect, it } from "vitest";
 import { FAULT_GROUPS } from "../faults/fault.js";
 import { simulate } from "./simulate.js";
@@ -62,6 +63,14 @@ describe("simulate()", () => {
     },
     TIMEOUT_MS,
   );
+
+  it("ends a run that hangs in an endless loop", async () => {
+    const clock = new VirtualClock();
+    const execArgv = ["--import=data:text/javascript,for(;;);"];
+    const run = new SimulationWorker({ execArgv, clock }).run({ seed: 1, safetyMs: SAFETY_MS });
+    clock.advance(140_000);
+    await expect(run).rejects.toThrow("no result after 140 s");
+  });
 
   it(
     "gives a member with a slow job thread the time to verify a snapshot",

@@ -2,6 +2,8 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { totalmem } from "node:os";
 import { fileURLToPath } from "node:url";
+import type { Clock } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import type { MeasuredResult, SimulateOptions } from "./simulation.js";
 
 /** The compiled program, even if this file is not compiled. */
@@ -20,16 +22,20 @@ const OLD_GROWTH_PERCENT = 1_000;
 const OLD_GROWTH_SHARE_MIB = 2_048;
 /** Maximum size of the young generation, as a fraction of the worker's memory share. */
 const NURSERY_SHARE = 1 / 6;
+/** A run may take this much longer than its simulated time. Usual runs take a few seconds. */
+const OVERTIME_MS = 120_000;
 
 export interface SimulationWorkerOptions {
   /** Flags for Node, such as `--import=<URL of a loader hook>`. */
   readonly execArgv?: readonly string[];
   /** Number of workers that run at the same time, including this one. */
   readonly workers?: number;
+  readonly clock?: Clock;
 }
 
 export class SimulationWorker {
   readonly #child: ChildProcess;
+  readonly #clock: Clock;
   #waiting:
     | {
         readonly resolve: (result: MeasuredResult) => void;
@@ -38,7 +44,8 @@ export class SimulationWorker {
     | undefined;
   #ended: Error | undefined;
 
-  constructor({ execArgv = [], workers = 1 }: SimulationWorkerOptions = {}) {
+  constructor({ execArgv = [], workers = 1, clock = realClock() }: SimulationWorkerOptions = {}) {
+    this.#clock = clock;
     this.#child = fork(PROGRAM, {
       execArgv: [...heapFlags(memoryMib() / workers), ...execArgv],
       serialization: "advanced",
@@ -55,13 +62,18 @@ export class SimulationWorker {
     this.#child.once("error", (error) => this.#end(error));
   }
 
-  /** Runs a simulation. Only one at a time. Rejects if the process ends without an answer. */
+  /** Runs a simulation. Only one at a time. Rejects if the process ends or hangs without an answer. */
   run(options: SimulateOptions): Promise<MeasuredResult> {
     if (this.#ended) return Promise.reject(this.#ended);
-    return new Promise((resolve, reject) => {
+    const limitMs = OVERTIME_MS + (options.safetyMs ?? 0);
+    const timer = this.#clock.schedule(limitMs, () => {
+      this.#end(new Error(`no result after ${limitMs / 1_000} s: suspect an endless loop`));
+      this.close();
+    });
+    return new Promise<MeasuredResult>((resolve, reject) => {
       this.#waiting = { resolve, reject };
       this.#child.send(options);
-    });
+    }).finally(() => timer.cancel());
   }
 
   /** Kills the process immediately. */
