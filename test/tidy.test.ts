@@ -151,6 +151,23 @@ const OPTIONAL_SYSTEM_USES: Readonly<Record<string, string>> = {
   "client/src/session/run-for-output.ts": "helm, git and ssh, for commands that ask for them",
 };
 
+/** Server files that parse only JSON that Sagong has written or checked. */
+const OWN_JSON = [
+  "api/src/codec/json-parser.ts",
+  "api/src/codec/json.ts",
+  "api/src/codec/parse-json.ts",
+  "api/src/load-schema.ts",
+  "api/src/managed-fields/path-element.ts",
+  "apiserver/src/history/record-state.ts",
+  "apiserver/src/server/extension-authentication.ts",
+  "apiserver/src/server/handle-document.ts",
+  "apiserver/src/server/media/json-media.ts",
+  "apiserver/src/server/transaction/inner-exchange.ts",
+  "apiserver/src/storage/cached-object.ts",
+  "apiserver/src/storage/kubernetes-format.ts",
+  "apiserver/src/storage/stored-managed-fields.ts",
+];
+
 const COMMAND_CODE =
   /^packages\/(?:apps|cli|insight|client\/src\/session|base\/src\/real\/terminal|orchestrator\/src\/(?:archive|in-container|service))\//;
 const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
@@ -206,6 +223,13 @@ describe("tidy", () => {
       const listed = Object.keys(files).map((path) => `packages/${path}`);
       expect(users.toSorted()).toEqual(listed.toSorted());
     }
+  });
+
+  it("servers pass JSON from outside through limitJsonDepth()", () => {
+    const servers = /^packages\/(?:api|apiserver|rpc)\/(?!.*\/testing\/)/;
+    const parses = /\b(?:JSON\.parse|readJson)\((?!\s*limitJsonDepth\()/;
+    const unguarded = sources.filter((path) => servers.test(path) && parses.test(read(path)));
+    expect(unguarded.toSorted()).toEqual(OWN_JSON.map((path) => `packages/${path}`).toSorted());
   });
 
   it("one file reads the mount table, and code near mounts removes folders with removeTree()", () => {

@@ -11,6 +11,7 @@ import {
   readJson,
   writeJson,
 } from "@sagong/api/codec";
+import { limitJsonDepth } from "@sagong/base";
 import { splitJsonStream } from "@sagong/client/objects";
 import { jsonText } from "../json-texts.js";
 import { mutate, nest } from "../mutate.js";
@@ -40,12 +41,14 @@ export const target: Target = {
 };
 
 function check(text: string): boolean {
-  const theirs = tryParse(SyntaxError, () => ({ value: JSON.parse(text) as unknown }));
+  const theirs = tryParse(SyntaxError, () => ({
+    value: JSON.parse(limitJsonDepth(text)) as unknown,
+  }));
   const [fast, slow] = [
     parseOrErrorMessage(() => parseJson(text)),
     parseOrErrorMessage(() => new JsonParser(text).parseDocument()),
   ];
-  const read = tryParse(SyntaxError, () => ({ value: readJson(text) }));
+  const read = tryParse(SyntaxError, () => ({ value: readJson(limitJsonDepth(text)) }));
   expectSame(
     "loses text of a stream",
     splitJsonStream(text)

@@ -3,7 +3,7 @@
  * relies on. kubectl owns the fields in the last-applied annotation, regardless of `managedFields`.
  * The annotation is kept up to date (KEP-555).
  */
-import { isRecord } from "@sagong/base";
+import { isRecord, limitJsonDepth } from "@sagong/base";
 import { readJson } from "../codec/json.js";
 import { compactJson } from "../codec/json-text.js";
 import type { Tree } from "../codec/json-tree.js";
@@ -61,7 +61,7 @@ function readLastAppliedConfig({
   metadata,
 }: KubeObject): Readonly<Record<string, unknown>> | undefined {
   try {
-    const value: unknown = readJson(metadata.annotations?.[LAST_APPLIED] ?? "null");
+    const value: unknown = readJson(limitJsonDepth(metadata.annotations?.[LAST_APPLIED] ?? "null"));
     return isRecord(value) ? value : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined; // Any client can write the annotation.

@@ -2,7 +2,7 @@
  * One step of a field's path in FieldsV1: `f:name` for a field or map entry, `k:{"a":1}` for a list
  * item with these keys, `v:"x"` for a value of a set, `i:0` for a position in a list.
  */
-import { compareText, isRecord } from "@sagong/base";
+import { compareText, isRecord, limitJsonDepth } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
 import { readJson, writeJson } from "../codec/json.js";
 import { escapeHtmlCharacters } from "../codec/json-text.js";
@@ -48,9 +48,9 @@ export function canonicalStep(step: string): string | undefined {
     case "i:":
       return /^-?\d+$/.test(content) ? `i:${Number(content)}` : undefined;
     case "v:":
-      return valueStep(readJson(content));
+      return valueStep(readJson(limitJsonDepth(content)));
     case "k:": {
-      const key: unknown = readJson(content);
+      const key: unknown = readJson(limitJsonDepth(content));
       return isRecord(key) ? keyStep(key, Object.keys(key).toSorted(compareText)) : undefined;
     }
     default:

@@ -5,6 +5,7 @@
 import { includesToleration, mergeTolerations, qosClass } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Namespace, Pod, Toleration } from "@sagong/api/gen/core-v1";
+import { limitJsonDepth } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 import { readNamespace } from "./read-namespace.js";
@@ -69,7 +70,7 @@ async function parseTolerations(
   const text = namespace?.metadata.annotations?.[annotation];
   if (text === undefined) return undefined;
   try {
-    const parsed: unknown = text === "" ? [] : readJson(text);
+    const parsed: unknown = text === "" ? [] : readJson(limitJsonDepth(text));
     if (Array.isArray(parsed)) return parsed as readonly Toleration[]; // Invalid entries match no toleration.
   } catch {
     // Reported below, like a value that is not a list.

@@ -13,6 +13,7 @@ import {
   type BackoffPolicy,
   type Clock,
   errorText,
+  limitJsonDepth,
   type Logger,
   type MetricsRegistry,
   sleep,
@@ -307,6 +308,6 @@ async function readOpenApi(api: RemoteApi, client: RemoteClient): Promise<Remote
 
   async function readJson<T>(path: string): Promise<T | undefined> {
     const { code, body } = await client.ask(api, { path, accept: OPENAPI_MEDIA_TYPE });
-    return code === 200 ? (JSON.parse(body.toString("utf8")) as T) : undefined; // The path determines the type.
+    return code === 200 ? (JSON.parse(limitJsonDepth(body.toString("utf8"))) as T) : undefined; // The path determines the type.
   }
 }

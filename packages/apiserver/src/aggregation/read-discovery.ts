@@ -3,6 +3,7 @@
  * simpler servers are asked for one list per version instead.
  */
 import type { APIResource, APIResourceList } from "@sagong/api/gen/meta-v1";
+import { limitJsonDepth } from "@sagong/base";
 import type { RemoteApi } from "./remote-api.js";
 import type { RemoteResponse, RemoteClient } from "./remote-client.js";
 
@@ -45,7 +46,7 @@ export async function readDiscovery(
 }
 
 function parseJsonBody({ body }: RemoteResponse): unknown {
-  return JSON.parse(body.toString("utf8"));
+  return JSON.parse(limitJsonDepth(body.toString("utf8")));
 }
 
 type GroupVersion = Pick<RemoteApi, "group" | "version">;

@@ -6,7 +6,7 @@ import { ApiError, type KubeObject, type ObjectList, type Resource, type User } 
 import { readJson } from "@sagong/api/codec";
 import type { RemoteVersion } from "@sagong/api/discovery";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText } from "@sagong/base";
+import { errorText, limitJsonDepth } from "@sagong/base";
 import type { OtherResources } from "@sagong/client";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import type { RemoteObjects } from "../registry/other-servers.js";
@@ -56,7 +56,7 @@ function parseResponse({ code, body }: RemoteResponse): unknown {
   const text = body.toString("utf8");
   let answer: unknown;
   try {
-    answer = readJson(text);
+    answer = readJson(limitJsonDepth(text));
   } catch {
     throw new ApiError("ServiceUnavailable", text.trim() || `the server answered with ${code}`);
   }

@@ -3,6 +3,7 @@
  * key relative to the list's prefix. Therefore a token can never access keys outside of its list.
  */
 import { badRequest, continueExpired, isApiError } from "@sagong/api";
+import { limitJsonDepth } from "@sagong/base";
 
 export interface ContinueToken {
   /**
@@ -24,7 +25,9 @@ export function encodeContinue(prefix: string, { version, after }: ContinueToken
 /** Throws `ApiError` BadRequest if the token is invalid. */
 export function decodeContinue(prefix: string, text: string): ContinueToken {
   try {
-    const value: unknown = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
+    const value: unknown = JSON.parse(
+      limitJsonDepth(Buffer.from(text, "base64url").toString("utf8")),
+    );
     if (isToken(value)) {
       const version = value.rv === -1 ? undefined : value.rv;
       return { version, after: `${prefix}${value.after}` };

@@ -1,4 +1,5 @@
 /** Reads a JSON document from a node's agent, within a time limit. */
+import { limitJsonDepth } from "@sagong/base";
 import type { Clock } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
 import { readBody } from "./read-body.js";
@@ -21,7 +22,7 @@ export async function askAgent(
     const { answer } = await requestAgent({ ...agent, path, signal: abort.signal }, nodeClient);
     const text = (await readBody(answer)).toString("utf8");
     if (answer.statusCode !== 200) throw new Error(text);
-    return JSON.parse(text);
+    return JSON.parse(limitJsonDepth(text));
   } finally {
     timer.cancel();
   }

@@ -4,7 +4,7 @@
  * written to the store.
  */
 import { ApiError, badRequest, forbidden, methodNotAllowed, type User } from "@sagong/api";
-import { errorText } from "@sagong/base";
+import { errorText, limitJsonDepth } from "@sagong/base";
 import { sealBox, type SealedBox, type SharedKeys } from "@sagong/client/pki";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { JOINING_CONTROL_PLANES } from "../authorization/defaults/bootstrap-token-roles.js";
@@ -51,7 +51,9 @@ export async function joinControlPlane(
   let letter: SealedBox;
   try {
     // Invalid keys are refused by `sealBox`.
-    const { publicKey } = JSON.parse(body.toString("utf8")) as { readonly publicKey: string };
+    const { publicKey } = JSON.parse(limitJsonDepth(body.toString("utf8"))) as {
+      readonly publicKey: string;
+    };
     letter = sealBox(content, publicKey);
   } catch (error) {
     throw badRequest(`publicKey: expected one for X25519, SPKI in base64: ${errorText(error)}`);

@@ -1,5 +1,5 @@
 /** Sends a review to an external server that authenticates tokens or authorizes requests. */
-import { type Clock, delay, hasCode } from "@sagong/base";
+import { type Clock, delay, hasCode, limitJsonDepth } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { postToWebhook } from "./post-to-webhook.js";
 
@@ -20,7 +20,7 @@ export async function sendReview<T extends object>(
   for (let attempt = 1, waitMs = RETRY_FIRST_MS; ; attempt++, waitMs *= RETRY_FACTOR) {
     try {
       const { code, body } = await postToWebhook(server, JSON.stringify(review), timeoutMs);
-      if (code >= 200 && code < 300) return JSON.parse(body.toString("utf8")) as T; // The type of the request.
+      if (code >= 200 && code < 300) return JSON.parse(limitJsonDepth(body.toString("utf8"))) as T; // The type of the request.
       throw new Error(`it was answered with ${code}`);
     } catch (error) {
       if (attempt === ATTEMPTS || hasCode(error, "ECONNREFUSED")) throw error;

@@ -13,7 +13,7 @@ import type {
   ServiceReference,
   WebhookClientConfig,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { type Clock, errorText, hasCode } from "@sagong/base";
+import { type Clock, errorText, hasCode, limitJsonDepth } from "@sagong/base";
 import { OutgoingAgent, readStream } from "@sagong/base/real";
 import { type ConnectToService, ServiceAgent } from "./service-agent.js";
 
@@ -175,7 +175,7 @@ async function read(response: IncomingMessage): Promise<WebhookResponse> {
 function parseResponse({ code, body }: WebhookResponse): unknown {
   if (code < 200 || code > 206) throw new WebhookError(responseError(code, body));
   try {
-    return readJson(body);
+    return readJson(limitJsonDepth(body));
   } catch (error) {
     throw new WebhookError(`the answer is no JSON: ${errorText(error)}`);
   }
@@ -211,7 +211,10 @@ function responseError(code: number, body: string): string {
 /** The message, if the body is a Status. */
 function statusMessage(body: string): string | undefined {
   try {
-    const { kind, message } = JSON.parse(body) as { kind?: unknown; message?: unknown };
+    const { kind, message } = JSON.parse(limitJsonDepth(body)) as {
+      kind?: unknown;
+      message?: unknown;
+    };
     return kind === "Status" && typeof message === "string" ? message : undefined;
   } catch {
     return undefined; // Usually the body is plain text.

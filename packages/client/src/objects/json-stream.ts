@@ -2,6 +2,7 @@
  * Splits a stream of JSON objects (`{…}{…}`). Some tools print this format and kubectl accepts it,
  * but it is not valid YAML.
  */
+import { limitJsonDepth } from "@sagong/base";
 
 export interface TextPart {
   readonly text: string;
@@ -42,7 +43,7 @@ function* objectEnds(text: string): Generator<number> {
 
 function isJson(text: string): boolean {
   try {
-    JSON.parse(text);
+    JSON.parse(limitJsonDepth(text));
     return true;
   } catch {
     return false;

@@ -5,7 +5,7 @@
 import type { KubeObject } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import { LAST_APPLIED, withLastApplied } from "@sagong/api/managed-fields";
-import { isRecord } from "@sagong/base";
+import { isRecord, limitJsonDepth } from "@sagong/base";
 import { ObjectError } from "./object-error.js";
 
 export { LAST_APPLIED, withLastApplied };
@@ -15,7 +15,7 @@ export function lastApplied(object: KubeObject): unknown {
   const text = object.metadata.annotations?.[LAST_APPLIED];
   if (text === undefined || text === "") return undefined;
   try {
-    const value: unknown = readJson(text);
+    const value: unknown = readJson(limitJsonDepth(text));
     if (isRecord(value)) return value;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;

@@ -4,6 +4,7 @@
  * refused.
  */
 import { sign, verify } from "node:crypto";
+import { limitJsonDepth } from "@sagong/base";
 import type { ServiceAccountKey } from "./service-account-keys.js";
 
 /** Claims of a token. Times are in seconds since 1970. */
@@ -95,5 +96,5 @@ function encodeSegment(value: unknown): string {
 }
 
 function decodeSegment(text: string): unknown {
-  return JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
+  return JSON.parse(limitJsonDepth(Buffer.from(text, "base64url").toString("utf8")));
 }

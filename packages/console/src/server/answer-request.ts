@@ -5,7 +5,7 @@
  */
 import { gunzipSync } from "node:zlib";
 import { isApiError } from "@sagong/api";
-import { errorText } from "@sagong/base";
+import { errorText, limitJsonDepth } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
@@ -117,7 +117,7 @@ async function readInput(request: HttpRequest): Promise<object> {
   const text = body.toString("utf8");
   let input: unknown;
   try {
-    input = JSON.parse(text);
+    input = JSON.parse(limitJsonDepth(text));
   } catch {
     throw new ObjectError(`expected a JSON object, found ${text.slice(0, 100)}`);
   }

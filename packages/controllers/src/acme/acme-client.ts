@@ -7,7 +7,7 @@ import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { request } from "node:https";
 import type { AcmeSettings } from "@sagong/api/extensions";
-import { type Clock, errorText, isRecord } from "@sagong/base";
+import { type Clock, errorText, isRecord, limitJsonDepth } from "@sagong/base";
 import { OutgoingAgent, readStream } from "@sagong/base/real";
 import { calculateJwkThumbprint, exportJWK, FlattenedSign } from "jose";
 
@@ -196,7 +196,7 @@ function problemTypeOf(problem: unknown): string | undefined {
 
 function parseObject(text: string): AcmeResponse["json"] {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = JSON.parse(limitJsonDepth(text));
     return isRecord(value) ? value : {};
   } catch {
     return {}; // Certificates and the error pages of proxies are not JSON.

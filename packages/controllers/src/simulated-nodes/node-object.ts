@@ -1,7 +1,7 @@
 /** Builds the Node object of a simulated node, and updates it for new settings. Pure. */
 import { SIMULATED } from "@sagong/api/extensions";
 import type { Node, NodeCondition, Taint } from "@sagong/api/gen/core-v1";
-import { KUBERNETES_VERSION } from "@sagong/base";
+import { KUBERNETES_VERSION, limitJsonDepth } from "@sagong/base";
 import { nodeAddressOf, podRangeOf } from "./addresses.js";
 
 /** The number of simulated nodes, and what each of them looks like. */
@@ -74,7 +74,9 @@ export function hasTemplate({ metadata }: Node, template: NodeTemplate): boolean
 /** Replaces the earlier settings. Labels and taints that others have added stay. */
 export function withTemplate(node: Node, template: NodeTemplate): Node {
   const { metadata, spec, status } = node;
-  const before = JSON.parse(metadata.annotations?.[APPLIED] ?? "{}") as NodeTemplate; // Written below.
+  const before = JSON.parse(
+    limitJsonDepth(metadata.annotations?.[APPLIED] ?? "{}"),
+  ) as NodeTemplate; // Written below.
   const { taints = [] } = template;
   const replaced = [...(before.taints ?? []), ...taints];
   const otherTaints = (spec?.taints ?? []).filter(

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import type { KubeObject } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
-import { errorText, isRecord, type Logger } from "@sagong/base";
+import { errorText, isRecord, limitJsonDepth, type Logger } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
@@ -62,7 +62,7 @@ async function handleRequest(
     response.writeHead(404, { "content-type": "text/plain; charset=utf-8" }).end("not found\n");
     return;
   }
-  const body: unknown = readJson(await bodyOf(request));
+  const body: unknown = readJson(limitJsonDepth(await bodyOf(request)));
   const asked = isRecord(body) ? body["request"] : undefined;
   const send = (apiVersion: string, kind: string, answered: object): void => {
     const reply = { apiVersion, kind, response: answered };

@@ -7,7 +7,7 @@ import type { IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { CONFIG_MAPS } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { type Clock, delay, errorText, hasCode } from "@sagong/base";
+import { type Clock, delay, errorText, hasCode, limitJsonDepth } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
 import type { BootstrapToken } from "@sagong/client/pki";
 import { resourcePath } from "@sagong/client/rest";
@@ -92,7 +92,7 @@ async function fetchInfo(
     const text = await textOf(answer);
     checkClockSkew(endpoint, answer, clock);
     if (answer.statusCode !== 200) throw discoveryError(endpoint, answer.statusCode ?? 0);
-    return JSON.parse(text) as ConfigMap; // Its signature is verified later.
+    return JSON.parse(limitJsonDepth(text)) as ConfigMap; // Its signature is verified later.
   } catch (error) {
     if (signal.aborted || error instanceof JoinError) throw error;
     throw new UnreachableError(

@@ -24,6 +24,13 @@ describe("jsonObjects()", () => {
     }
   });
 
+  it("refuses deep nesting before it parses the text", async () => {
+    const text = `${'{"a":1,"a":[1.0,'.repeat(7_000)}x${"]}".repeat(7_000)}`;
+    expect(await read(text, { maxBytes: text.length })).toEqual([
+      expect.stringContaining("exceeded max depth: expected at most 2000 levels"),
+    ]);
+  });
+
   it("keeps every digit of a number that is too long for JavaScript", async () => {
     const text =
       '{"id":7587862094443233057,"n":-9223372036854775808,"s":"a 7587862094443233057","f":0.5}';

@@ -2,7 +2,7 @@
  * Reads a sequence of JSON objects from a request body. Each object is returned as soon as it is
  * complete. Only white space is allowed between them.
  */
-import { concatBytes, decodeUtf8, errorText } from "@sagong/base";
+import { concatBytes, decodeUtf8, errorText, limitJsonDepth } from "@sagong/base";
 import { RpcError, StatusCode } from "../status.js";
 import type { JsonObject } from "./json-messages.js";
 
@@ -70,7 +70,7 @@ class ObjectEndScanner {
 function parse(parts: readonly Uint8Array[]): JsonObject {
   const text = decodeUtf8(concatBytes(parts));
   try {
-    return JSON.parse(quoteLargeIntegers(text)) as JsonObject; // The text begins with a brace.
+    return JSON.parse(limitJsonDepth(quoteLargeIntegers(text))) as JsonObject; // The text begins with a brace.
   } catch (error) {
     throw invalidJsonError(errorText(error));
   }

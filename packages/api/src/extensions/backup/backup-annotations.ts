@@ -2,6 +2,7 @@
  * Annotations that make a node save the claims of a pod. They belong to the pod, because a hook runs
  * in its container, and because the claim templates of a StatefulSet cannot change. Pure.
  */
+import { limitJsonDepth } from "@sagong/base";
 import type { Node, Pod } from "../../gen/core-v1.js";
 
 /** Names the Secret with the repository, the schedule and the credentials. */
@@ -47,7 +48,7 @@ export function parseBackupHook(text: string): readonly string[] {
   const invalid = `${JSON.stringify(text)} is invalid, expected a shell command or a JSON list of words`;
   let words: readonly unknown[];
   try {
-    words = JSON.parse(text) as readonly unknown[]; // JSON that begins with a bracket is a list.
+    words = JSON.parse(limitJsonDepth(text)) as readonly unknown[]; // JSON that begins with a bracket is a list.
   } catch (cause) {
     throw new Error(invalid, { cause });
   }

@@ -1,5 +1,5 @@
 /** The Secret with a project's webhook, and the record of deliveries that the cluster keeps on it. Pure. */
-import { isRecord } from "@sagong/base";
+import { isRecord, limitJsonDepth } from "@sagong/base";
 import type { Secret } from "../../gen/core-v1.js";
 
 /** Name of the Secret. Its key `webhook` has the URL. */
@@ -29,7 +29,7 @@ export function isNotifySecret({ kind, metadata }: Pick<Secret, "kind" | "metada
 /** Damaged entries count as never sent. */
 export function deliveriesOf({ metadata }: Secret): Deliveries {
   try {
-    const value: unknown = JSON.parse(metadata.annotations?.[NOTIFIED] ?? "{}");
+    const value: unknown = JSON.parse(limitJsonDepth(metadata.annotations?.[NOTIFIED] ?? "{}"));
     return Object.fromEntries(Object.entries(isRecord(value) ? value : {}).filter(hasDelivery));
   } catch (error) {
     if (error instanceof SyntaxError) return {};

@@ -2,7 +2,7 @@
  * The part of a release's record that other commands read. `sagong deploy` stores each release as a
  * Secret in the project's namespace. Pure.
  */
-import { decodeUtf8, isRecord } from "@sagong/base";
+import { decodeUtf8, isRecord, limitJsonDepth } from "@sagong/base";
 import { decodeBase64 } from "../../codec/base64.js";
 import type { Secret } from "../../gen/core-v1.js";
 
@@ -43,7 +43,9 @@ export interface ReleaseFailure {
 /** Undefined if the Secret is not the record of a release. */
 export function releaseSummaryOf({ data }: Secret): ReleaseSummary | undefined {
   try {
-    const value: unknown = JSON.parse(decodeUtf8(decodeBase64(data?.["summary"] ?? "")));
+    const value: unknown = JSON.parse(
+      limitJsonDepth(decodeUtf8(decodeBase64(data?.["summary"] ?? ""))),
+    );
     return isSummary(value) ? value : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;

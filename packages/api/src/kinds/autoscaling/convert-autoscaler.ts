@@ -4,7 +4,7 @@
  * (pkg/apis/autoscaling/v1/conversion.go). A v1 client therefore loses nothing when it writes back
  * what it has read.
  */
-import { isRecord } from "@sagong/base";
+import { isRecord, limitJsonDepth } from "@sagong/base";
 import { badRequest } from "../../api-status.js";
 import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.js";
 import type {
@@ -133,7 +133,7 @@ function parseAnnotation(annotations: Annotations, name: string): unknown {
   const text = annotations[name];
   if (text === undefined) return undefined;
   try {
-    return JSON.parse(text);
+    return JSON.parse(limitJsonDepth(text));
   } catch {
     throw badRequest(`metadata.annotations[${name}]: expected JSON, found ${JSON.stringify(text)}`);
   }

@@ -1,5 +1,5 @@
 /** Validation of config maps and secrets: keys, sizes, required keys of a secret's type, and immutable data. */
-import { decodeUtf8 } from "@sagong/base";
+import { decodeUtf8, limitJsonDepth } from "@sagong/base";
 import { base64ByteLength, decodeBase64 } from "../../codec/base64.js";
 import { equalTrees } from "../../codec/json-tree.js";
 import type { ConfigMap, Secret } from "../../gen/core-v1.js";
@@ -96,7 +96,7 @@ function reportImmutable(field: string, errors: FieldErrors): void {
 
 function isJson(bytes: Uint8Array): boolean {
   try {
-    JSON.parse(decodeUtf8(bytes));
+    JSON.parse(limitJsonDepth(decodeUtf8(bytes)));
     return true;
   } catch {
     return false; // A parse error means that the text is not JSON.

@@ -5,7 +5,7 @@
 import { internalError, REASON_CODES } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText, isRecord, stringOrEmpty } from "@sagong/base";
+import { errorText, isRecord, limitJsonDepth, stringOrEmpty } from "@sagong/base";
 import { NonRetryableRefusal } from "../final-refusal.js";
 
 export const REVIEW_GROUP = "admission.k8s.io";
@@ -83,7 +83,7 @@ function quoteString(value: unknown): string {
 /** Throws `ApiError` InternalError if the patch is not valid JSON. */
 export function decodePatch(patch: string): unknown {
   try {
-    return readJson(Buffer.from(patch, "base64").toString("utf8"));
+    return readJson(limitJsonDepth(Buffer.from(patch, "base64").toString("utf8")));
   } catch (error) {
     throw internalError(errorText(error));
   }

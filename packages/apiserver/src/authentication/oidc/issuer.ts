@@ -3,6 +3,7 @@
  * rotate their keys, so a token with an unknown key triggers a reload. Known keys remain valid
  * while the issuer is unreachable.
  */
+import { limitJsonDepth } from "@sagong/base";
 import type { Clock } from "@sagong/base";
 import type { createRemoteJWKSet } from "jose";
 import { sendHttpsRequest } from "../../webhook/https-request.js";
@@ -48,7 +49,8 @@ export class Issuer {
         await keys.reload();
         return verify();
       });
-      return JSON.parse(Buffer.from(payload).toString("utf8")) as Record<string, unknown>; // Always an object.
+      const text = Buffer.from(payload).toString("utf8");
+      return JSON.parse(limitJsonDepth(text)) as Record<string, unknown>; // Always an object.
     } catch (error) {
       if (error instanceof errors.JOSEError || error instanceof SyntaxError)
         throw new AuthenticationError(`oidc: verify token: ${error.message}`);
@@ -77,7 +79,7 @@ export class Issuer {
     try {
       const { code, body } = await sendHttpsRequest(place, { ca });
       if (code !== 200) throw new Error(`${place} was answered with ${code}`);
-      configuration = JSON.parse(body.toString("utf8")) as typeof configuration; // The fields are checked below.
+      configuration = JSON.parse(limitJsonDepth(body.toString("utf8"))) as typeof configuration; // The fields are checked below.
     } catch (error) {
       throw notInitialized(String(error));
     }

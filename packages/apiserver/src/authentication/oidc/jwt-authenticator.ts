@@ -1,5 +1,6 @@
 /** Authenticates users of an identity provider by their ID tokens (OpenID Connect Core 1.0, §3.1.3.7). */
 import type { User } from "@sagong/api";
+import { limitJsonDepth } from "@sagong/base";
 import type { Clock } from "@sagong/base";
 import type { ApiTokens } from "../api-tokens.js";
 import { AuthenticationError } from "../authenticator.js";
@@ -56,7 +57,9 @@ function issuerOf(token: string): unknown {
   const [, claims = "", , ...rest] = token.split(".");
   if (claims === "" || rest.length > 0) return undefined;
   try {
-    const { iss } = JSON.parse(Buffer.from(claims, "base64url").toString("utf8")) as Claims;
+    const { iss } = JSON.parse(
+      limitJsonDepth(Buffer.from(claims, "base64url").toString("utf8")),
+    ) as Claims;
     return iss;
   } catch {
     return undefined; // The token has another format.

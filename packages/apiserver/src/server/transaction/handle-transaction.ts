@@ -19,7 +19,7 @@ import {
 import { readJson, writeJson } from "@sagong/api/codec";
 import { type KindDefinition, SERVICE_ACCOUNT } from "@sagong/api/kinds";
 import { MAX_TRANSACTION_REQUESTS } from "@sagong/api/limits";
-import { encodeUtf8, isRecord } from "@sagong/base";
+import { encodeUtf8, isRecord, limitJsonDepth } from "@sagong/base";
 import { WarningsAndAnnotations } from "../../admission/warnings-and-audit-annotations.js";
 import { SERVER_CONTEXT } from "../../admission/write-context.js";
 import type { RequestAudit } from "../../audit/request-audit.js";
@@ -189,7 +189,7 @@ async function ensureDefaultServiceAccount(
 function requestsOf(body: Buffer): readonly InnerRequest[] {
   let value: unknown;
   try {
-    value = readJson(body.toString("utf8"));
+    value = readJson(limitJsonDepth(body.toString("utf8")));
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw badRequest(`the body is no JSON: ${error.message}`);

@@ -2,7 +2,14 @@
 import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
-import { decodeUtf8, encodeUtf8, equalBytes, isRecord, startsWithBytes } from "@sagong/base";
+import {
+  decodeUtf8,
+  encodeUtf8,
+  equalBytes,
+  isRecord,
+  limitJsonDepth,
+  startsWithBytes,
+} from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
 import type { ObjectLocation } from "../../protocol/objects.js";
@@ -93,7 +100,7 @@ function placeOf(
 function isJson(text: string): boolean {
   if (!/^\s*[[{]/.test(text)) return false;
   try {
-    JSON.parse(text);
+    JSON.parse(limitJsonDepth(text));
     return true;
   } catch {
     return false;
@@ -117,7 +124,7 @@ function decodeObject(key: string, value: Uint8Array): KubeObject | undefined {
 function isObjectJson(value: Uint8Array): boolean {
   if (value[0] !== "{".charCodeAt(0)) return false;
   try {
-    const parsed: unknown = JSON.parse(decodeUtf8(value));
+    const parsed: unknown = JSON.parse(limitJsonDepth(decodeUtf8(value)));
     return (
       isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"])
     );

@@ -1,6 +1,6 @@
 /** Answers `POST /backups`. The caller has checked the right to `nodes/proxy`. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type Clock, errorText } from "@sagong/base";
+import { type Clock, errorText, limitJsonDepth } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import type { BackupReply, BackupRequest } from "@sagong/client/agent";
 import type { VolumeBackups } from "./volume-backups.js";
@@ -37,7 +37,7 @@ export async function serveBackups(
 }
 
 function parseRequest(text: string): BackupRequest {
-  const request = JSON.parse(text) as BackupRequest; // Checked here, and where the fields are used.
+  const request = JSON.parse(limitJsonDepth(text)) as BackupRequest; // Checked here, and where the fields are used.
   if (!ACTIONS.includes(request.action))
     throw new Error(`action is ${JSON.stringify(request.action)}, expected ${ACTIONS.join(", ")}`);
   for (const field of ["namespace", "claim"] as const) {

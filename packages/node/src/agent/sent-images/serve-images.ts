@@ -13,7 +13,7 @@ import {
   SENT_IMAGES_HOST,
   type SentBlob,
 } from "@sagong/api/extensions";
-import { type Clock, isRecord, type Timer } from "@sagong/base";
+import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { checkDigest } from "../../images/format/digest.js";
 import { ImageError, type ImageErrorReason } from "../../images/image-error.js";
@@ -119,7 +119,7 @@ function parseBlobs(text: string): readonly SentBlob[] {
   const expected = 'expected a list such as [{"digest": "sha256:…", "size": 1}]';
   let list: unknown;
   try {
-    list = JSON.parse(text);
+    list = JSON.parse(limitJsonDepth(text));
   } catch {
     throw invalid(`The body is not JSON, ${expected}`);
   }

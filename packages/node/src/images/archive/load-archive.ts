@@ -5,6 +5,7 @@
  */
 import { open } from "node:fs/promises";
 import { posix } from "node:path";
+import { limitJsonDepth } from "@sagong/base";
 import { type Digest, isDigest } from "../format/digest.js";
 import { parseImageReference, referenceText } from "../format/image-reference.js";
 import {
@@ -145,7 +146,7 @@ async function imagesIn(
 }
 
 function dockerEntries(document: Uint8Array): readonly DockerEntry[] {
-  const entries: unknown = JSON.parse(Buffer.from(document).toString("utf8"));
+  const entries: unknown = JSON.parse(limitJsonDepth(Buffer.from(document).toString("utf8")));
   const isEntry = (entry: Partial<DockerEntry> | null): boolean =>
     typeof entry?.Config === "string" && Array.isArray(entry.Layers);
   if (Array.isArray(entries) && entries.every(isEntry)) return entries as DockerEntry[];

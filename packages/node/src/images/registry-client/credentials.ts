@@ -5,7 +5,7 @@
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { errorText, hasCode } from "@sagong/base";
+import { errorText, hasCode, limitJsonDepth } from "@sagong/base";
 import { DOCKER_HUB, type ImageReference } from "../format/image-reference.js";
 import { ImageError } from "../image-error.js";
 
@@ -37,7 +37,7 @@ const HELPER_MS_MAX = 30_000;
 export function parseDockerConfig(text: string, from: string): DockerConfig {
   let config: unknown;
   try {
-    config = JSON.parse(text);
+    config = JSON.parse(limitJsonDepth(text));
   } catch (error) {
     throw new ImageError("invalid", `Cannot read ${from}: ${errorText(error)}`);
   }
