@@ -108,6 +108,19 @@ describe("scanRecords() on a preallocated file", () => {
     }
   });
 
+  it("treats a changed header as corruption, even if a later sector has only zeros", () => {
+    const records = [
+      payload(10, 1),
+      Buffer.concat([payload(600, 2), payload(1_500, 0), payload(1, 3)]),
+    ];
+    for (let at = 0; at < HEAD_BYTES; at++) {
+      const bytes = padWithZeros(Buffer.concat(records.map(encodeRecord)));
+      const end = HEAD_BYTES + 10;
+      bytes[end + at] = (bytes[end + at] ?? 0) ^ 0x10;
+      expect(scanRecords(bytes)).toMatchObject({ end, rest: "corrupt" });
+    }
+  });
+
   it("treats a lost record before an intact one as corruption", () => {
     const whole = padWithZeros(segment());
     whole.fill(0, HEAD_BYTES + 10, LAST); // Zeroes a part of the second of three records.

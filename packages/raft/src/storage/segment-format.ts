@@ -87,19 +87,25 @@ function isCutOff(bytes: Uint8Array, offset: number, written: number): boolean {
   // No byte of the payload was written, and no payload is all zeros.
   if (written <= offset + HEAD_BYTES) return true;
   const length = lengthAt(bytes, offset);
-  // Without a valid head, the record's length is unknown. Only the head's sectors and the sectors
-  // after them are known to belong to the record.
-  const end =
-    length === undefined ? Math.max(written, offset + HEAD_BYTES) : offset + HEAD_BYTES + length;
+  // A crash leaves a head invalid only if one of the head's own sectors is missing.
+  if (length === undefined)
+    return hasZeroSector(bytes, offset, endOfSector(offset + HEAD_BYTES - 1));
+  const end = offset + HEAD_BYTES + length;
   // A write begins only after the previous one was synced.
   if (written > end) return false;
-  if (end > bytes.length || (length !== undefined && written < end)) return true;
-  for (let at = offset; at < end;) {
-    const next = Math.min(end, (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES);
-    if (isZero(bytes, at, next)) return true;
-    at = next;
+  return written < end || hasZeroSector(bytes, offset, end);
+}
+
+/** Whether the range has only zeros in one of its sectors. */
+function hasZeroSector(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let at = from; at < to; at = endOfSector(at)) {
+    if (isZero(bytes, at, Math.min(to, bytes.length, endOfSector(at)))) return true;
   }
   return false;
+}
+
+function endOfSector(position: number): number {
+  return (Math.floor(position / SECTOR_BYTES) + 1) * SECTOR_BYTES;
 }
 
 function recordAt(bytes: Uint8Array, offset: number): Uint8Array | undefined {
