@@ -19,10 +19,10 @@ type Buckets = readonly (readonly [name: string, pairs: readonly Pair[]])[];
 const PAGE_BYTES = 4_096;
 const FIRST_PAGE = 3;
 /**
- * bbolt trusts the keys of branch pages and the list of free pages, and reads past the end of the
- * file. We read neither.
+ * bbolt trusts the keys of branch pages, the list of free pages and nested buckets, and reads past
+ * the end of the file. We read none of them.
  */
-const KNOWN_CRASH = /\(\*Cursor\)\.searchPage|\(\*DB\)\.loadFreelist/;
+const KNOWN_CRASH = /\(\*Cursor\)\.searchPage|\(\*DB\)\.loadFreelist|\(\*Tx\)\.checkBucket\.func2/;
 /** bbolt also trusts the number of further pages of that list, and may count them for minutes. */
 const FREE_LIST_OVERFLOW_AT = 2 * PAGE_BYTES + 12;
 
