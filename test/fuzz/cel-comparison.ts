@@ -44,7 +44,7 @@ const NOT_COMPARED = [
   /uantity\('(?!')[+-]?\.?(?:[numkMGTPE]|[KMGT]i|[eE][+-]?\d+)?'/,
   // The checker assumes that items of an open type are ints. Only Go then refuses items of other
   // types at run time.
-  /dyn\(.*\.flatten\(\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
+  /dyn\(.*\.(?:flatten|unwrapOpt)\(\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
   // Go finds no field in an optional that is an item of a list, although its checker allows it.
   /optional\..*\]\)*\.\w+(?![\w(])/s,
   // Go accepts other types than the declared ones, and an hour with one digit.
