@@ -61,6 +61,7 @@ export { hostAndPort, urlHost } from "./host-and-port.js";
 export { isError } from "./is-error.js";
 export { isPromise } from "./is-promise.js";
 export { isRecord, recordOrEmpty } from "./is-record.js";
+export { jsonBrackets } from "./json-brackets.js";
 export { limitJsonDepth } from "./limit-json-depth.js";
 export { addToGroup, groupBy } from "./group-by.js";
 export { MinHeap } from "./min-heap.js";

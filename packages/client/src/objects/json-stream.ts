@@ -2,7 +2,7 @@
  * Splits a stream of JSON objects (`{…}{…}`). Some tools print this format and kubectl accepts it,
  * but it is not valid YAML.
  */
-import { limitJsonDepth } from "@sagong/base";
+import { jsonBrackets, limitJsonDepth } from "@sagong/base";
 
 export interface TextPart {
   readonly text: string;
@@ -28,17 +28,8 @@ export function splitJsonStream(text: string): readonly TextPart[] {
 
 /** Position after each closing brace of an outermost object. */
 function* objectEnds(text: string): Generator<number> {
-  let depth = 0;
-  let isString = false;
-  for (let at = 0; at < text.length; at++) {
-    const char = text[at];
-    if (isString) {
-      if (char === "\\") at++;
-      else isString = char !== '"';
-    } else if (char === '"') isString = true;
-    else if (char === "{" || char === "[") depth++;
-    else if ((char === "}" || char === "]") && --depth === 0) yield at + 1;
-  }
+  for (const { at, isClosing, depth } of jsonBrackets(text))
+    if (isClosing && depth === 0) yield at + 1;
 }
 
 function isJson(text: string): boolean {
