@@ -83,6 +83,12 @@ describe("parseJson()", () => {
     ]);
   });
 
+  it("records a float that rounds to a whole number", () => {
+    expect([...parseJson("[740999007125474.99]").wholeFloats.values()]).toEqual([
+      "740999007125474.99",
+    ]);
+  });
+
   it("treats two spellings of a key as duplicates", () => {
     expect(parseJson('{"a":1,"\\u0061":2}').occurrences.size).toBe(1);
   });

@@ -80,8 +80,10 @@ function countKeys(text: string): number | undefined {
     } else if (code === COLON) keys++;
     else if (code >= DIGIT_0 && code <= DIGIT_9) {
       const end = endOfDigits(text, i);
-      if (end - i >= LONG_DIGITS || isWholeFloat(text, end)) return undefined;
-      i = end - 1;
+      // A float with many digits can round to a whole number.
+      const last = text.charCodeAt(end) === DOT ? endOfDigits(text, end) : end;
+      if (last - i >= LONG_DIGITS || isWholeFloat(text, end)) return undefined;
+      i = last - 1;
     } else if (code === OPEN_BRACE || code === OPEN_BRACKET) {
       if (++depth > MAX_DEPTH_LEVELS) return undefined;
     } else if (code === CLOSE_BRACE || code === CLOSE_BRACKET) depth--;
