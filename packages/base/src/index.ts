@@ -64,6 +64,7 @@ export { isRecord, recordOrEmpty } from "./is-record.js";
 export { jsonBrackets } from "./json-brackets.js";
 export { limitJsonDepth } from "./limit-json-depth.js";
 export { addToGroup, groupBy } from "./group-by.js";
+export { pushAll } from "./push-all.js";
 export { MinHeap } from "./min-heap.js";
 // System errors
 export { hasCode } from "./error-code.js";

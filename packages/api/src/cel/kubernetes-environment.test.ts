@@ -17,6 +17,10 @@ function resultOf(text: string): unknown {
 
 /** Examples from the documentation and the tests of Kubernetes' libraries. */
 describe("kubernetesEnvironment()", () => {
+  it("reads a literal of 160,000 bytes", () => {
+    expect(resultOf(`size(b'${"\u{1F600}".repeat(40_000)}')`)).toBe(160_000);
+  });
+
   it.each<[string, unknown]>([
     // Lists
     ["[1, 2, 3].isSorted() && ![2, 1].isSorted()", true],
@@ -69,6 +73,8 @@ describe("kubernetesEnvironment()", () => {
     ["isURL('https://a#b') || isURL('https://a/#%zz')", false],
     ["url('mailto:a@b').getEscapedPath()", ""],
     ["isURL('data:100%')", true],
+    ["isURL('https://[fe80::1%25eth0]/') && !isURL('https://[1.2.3.4]/')", true],
+    ["isURL('https://a/b%2') || isURL('https://a%41') || isURL('https://%z@a')", false],
     ["url('https://a/b#c?d').getEscapedPath()", "/b"],
     ["int(url('https://a').getPort())", "error: type conversion error from 'string' to 'int'"],
     ["isURL('https://a:b%20@c') && !isURL('https://a#@c')", true],
@@ -89,6 +95,8 @@ describe("kubernetesEnvironment()", () => {
     ["quantity('1.5').isInteger() || isQuantity('10 Mi')", false],
     ["quantity('200M').compareTo(quantity('0.2G'))", 0],
     // Versions
+    ["semver('18446744073709551615.0.0').major()", -1],
+    ["isSemver('18446744073709551616.0.0')", false],
     ["semver('1.2.3').isLessThan(semver('1.10.0')) && !isSemver('v1.0')", true],
     ["semver('v01.2', true) == semver('1.2.0')", true],
     // Formats

@@ -14,9 +14,13 @@ const FORM = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:[^/?]*@)?([^/?]*))?([^?]
 const OPAQUE = /^[a-zA-Z][a-zA-Z0-9+.-]*:(?!\/)/;
 // oxlint-disable-next-line no-control-regex -- such characters are what is looked for
 const CONTROL = /[\u0000-\u001f\u007f]/;
-const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:]*)(?::\d*)?$/;
+/** A name, or an IPv6 address in brackets that may have a zone. A port may follow. */
+const HOST = /^(?:\[[0-9a-f]*:[0-9a-f:.]+(?:%25[^[\]]+)?\]|[^[\]:]*)(?::\d*)?$/i;
 /** The printable characters that Go refuses in a host. */
 const NOT_IN_HOST = /[ #\\^`{|}]/;
+const BAD_ESCAPE = /%(?![0-9a-f]{2}).{0,2}/i;
+/** In a host, Go allows escapes only for `%` and for bytes outside ASCII. */
+const BAD_HOST_ESCAPE = /%(?!25|[89a-f][0-9a-f]).{0,2}/i;
 /** The part of the authority before its last `@`. */
 const USERINFO = /^[^/?]*:\/\/([^/?]*)@/;
 const NOT_IN_USERINFO = /[^\w\-.:~!$&'()*+,;=%@]/;
@@ -35,13 +39,13 @@ export function requestUriError(text: string): string | undefined {
   if (OPAQUE.test(text)) return undefined;
   // A request has no fragment, so `#` is a part of its host or path.
   const [, scheme = "", host = "", path = ""] = FORM.exec(text) ?? [];
-  const escape = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(path + host);
+  const userinfo = USERINFO.exec(text)?.[1] ?? "";
+  const escape = BAD_HOST_ESCAPE.exec(host) ?? BAD_ESCAPE.exec(userinfo) ?? BAD_ESCAPE.exec(path);
   if (escape) return `${parse}invalid URL escape ${JSON.stringify(escape[0])}`;
   const [character] = NOT_IN_HOST.exec(host) ?? [];
   if (character) return `${parse}invalid character ${JSON.stringify(character)} in host name`;
   if (!HOST.test(host)) return `${parse}invalid character in host name`;
-  if (NOT_IN_USERINFO.test(USERINFO.exec(text)?.[1] ?? ""))
-    return `${parse}net/url: invalid userinfo`;
+  if (NOT_IN_USERINFO.test(userinfo)) return `${parse}net/url: invalid userinfo`;
   if (scheme !== "" || text.startsWith("/")) return undefined;
   return `${parse}invalid URI for request`;
 }

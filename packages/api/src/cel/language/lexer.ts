@@ -1,5 +1,5 @@
 /** Splits the text of an expression into tokens (github.com/google/cel-spec, doc/langdef.md). */
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, pushAll } from "@sagong/base";
 import { ExpressionSyntaxError } from "./source-error.js";
 import { Uint, type Value } from "./values.js";
 
@@ -143,7 +143,7 @@ function characterOf({ hex, short, long, octal }: EscapeSequence, at: number): s
 function bytesOf(inner: string, isRaw: boolean, at: number): Uint8Array {
   const parts: number[] = [];
   let last = 0;
-  const addText = (text: string): void => void parts.push(...encodeUtf8(text));
+  const addText = (text: string): void => pushAll(parts, encodeUtf8(text));
   for (const match of isRaw ? [] : inner.matchAll(ESCAPE)) {
     addText(inner.slice(last, match.index));
     last = match.index + match[0].length;

@@ -36,8 +36,10 @@ export class Semver extends OpaqueValue {
 /** Parses a version. `isLoose` also accepts `v1.2` and `01.2.3`. */
 export function semverOf(text: string, isLoose = false): Semver | CelError {
   const match = FORM.exec(isLoose ? normalizeVersion(text) : text);
-  if (!match) return new CelError(`${JSON.stringify(text)} is not a semantic version`);
-  return new Semver(match.slice(1, 4).map(BigInt), match[4]?.split(".") ?? []);
+  const numbers = match?.slice(1, 4).map(BigInt) ?? [];
+  if (!match || numbers.some((number) => number !== BigInt.asUintN(64, number)))
+    return new CelError(`${JSON.stringify(text)} is not a semantic version`);
+  return new Semver(numbers, match[4]?.split(".") ?? []);
 }
 
 function normalizeVersion(text: string): string {
@@ -60,8 +62,11 @@ export const VERSIONS: readonly Overload[] = [
   declareFunction(`semver(string, bool): ${SEMVER}`, semverOf, READS_FIRST),
   declareFunction("isSemver(string): bool", (text: string) => isSemver(text), READS_FIRST),
   declareFunction("isSemver(string, bool): bool", isSemver, READS_FIRST),
+  // The numbers are unsigned. Go converts the largest ones to negative ints.
   ...["major", "minor", "patch"].map((name, i) =>
-    declareMethod(`${SEMVER}.${name}(): int`, ({ numbers }: Semver): Value => numbers[i] ?? 0n),
+    declareMethod(`${SEMVER}.${name}(): int`, ({ numbers }: Semver): Value =>
+      BigInt.asIntN(64, numbers[i] ?? 0n),
+    ),
   ),
   declareMethod(
     `${SEMVER}.isLessThan(${SEMVER}): bool`,
