@@ -97,6 +97,10 @@ describe("parseJsonPath()", () => {
   ])("refuses %s that are nested too deeply", (what, template) => {
     expect(() => parseJsonPath(template)).toThrow(`${what} nested over 100 deep`);
   });
+
+  it("reads an action with 200,000 parts", () => {
+    expect(parseJsonPath(`{${"'c'".repeat(200_000)}}`)).toHaveLength(200_000);
+  });
 });
 
 describe("parseRelaxedPath()", () => {

@@ -3,6 +3,7 @@
  * `['a']`, `[*]`, `..`, `[1:3]`, `[?(@.a=="b")]`, unions), a quoted string, `range` or `end`.
  * Evaluated in eval-json-path.ts. Pure.
  */
+import { pushAll } from "@sagong/base";
 import { type Integer, numberOf } from "../codec/integer.js";
 
 export type Step =
@@ -96,7 +97,7 @@ class Parser {
         this.#at = before;
         return nodes;
       }
-      nodes.push(...action);
+      pushAll(nodes, action);
     }
     if (depth > 0) throw this.#error("unclosed range: expected {end}");
     return nodes;

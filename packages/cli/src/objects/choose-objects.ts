@@ -1,5 +1,6 @@
 /** Finds the objects that a command acts on: by name, by selector, by type, or from files. */
 import { isApiError } from "@sagong/api";
+import { pushAll } from "@sagong/base";
 import { ObjectError, type ServerResource } from "@sagong/client/objects";
 import {
   CommandError,
@@ -81,7 +82,7 @@ export async function chooseObjects(
   for (const { resource, name } of targets) {
     const place = resource.namespaced && !flags.allNamespaces ? namespace : undefined;
     if (name === undefined)
-      chosen.push(...(await listBySelector(session, resource, { flags, place })));
+      pushAll(chosen, await listBySelector(session, resource, { flags, place }));
     else chosen.push({ resource, namespace: place, name });
   }
   return chosen;

@@ -256,7 +256,7 @@ class GetCommand {
           name === undefined
             ? (await calls.list(resource, this.#listCallOf(target))).items
             : [await calls.get(resource, keyIn(namespace, { resource, name }))];
-        found.push(...objects.map((object) => ({ resource, object })));
+        for (const object of objects) found.push({ resource, object });
       });
     }
     const isSingle = targets.length === 1 && targets[0]?.name !== undefined;

@@ -28,7 +28,7 @@ export async function workloadsOf(client: ObjectClient): Promise<readonly Worklo
   for (const resource of WORKLOADS) {
     const { items } = await client.list(resource);
     // All of these resources have the fields of `WorkloadObject`.
-    found.push(...items.map((item) => ({ resource, object: item as Stored<WorkloadObject> })));
+    for (const item of items) found.push({ resource, object: item as Stored<WorkloadObject> });
   }
   return found;
 }

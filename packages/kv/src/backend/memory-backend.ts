@@ -1,5 +1,5 @@
 /** An in-memory backend for tests of the layers above. It can also show the content that a crash would leave. */
-import { compareText } from "@sagong/base";
+import { compareText, pushAll } from "@sagong/base";
 import { type Backend, type DeferredWriter, type FileSpan, partOf } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 import { MemoryIndexFiles } from "./memory-index-files.js";
@@ -44,7 +44,7 @@ export class MemoryBackend implements Backend {
 
   commit(): void {
     this.#late?.onCommit();
-    this.#committed.push(...this.#open);
+    pushAll(this.#committed, this.#open);
     this.#open = [];
     if (!this.isGathering) this.write();
   }

@@ -67,6 +67,13 @@ export function backendSuite(name: string, create: () => Promise<BackendFixture>
       }
     });
 
+    test("commits 150,000 writes at once", async ({ backend }) => {
+      for (let i = 0; i < 150_000; i++)
+        backend.put(encodeUtf8(`k${i % 10}`), encodeUtf8(String(i)));
+      backend.commit();
+      expect(backend.get(encodeUtf8("k9"))).toEqual(encodeUtf8("149999"));
+    });
+
     test("stores an empty value", async ({ backend }) => {
       backend.put(encodeUtf8("a"), new Uint8Array(0));
       backend.commit();

@@ -171,6 +171,14 @@ describe("UnschedulablePods", () => {
     expect(asked).toBe(1);
   });
 
+  it("returns the 150,000 waiting pods of the largest cluster", () => {
+    const waiting = new UnschedulablePods();
+    const refusers: RefusingPlugin[] = [{ name: "Test", helpedBy: ["node-added"], sign: () => "" }];
+    const pod = podInfo(podOf("a"));
+    for (let i = 0; i < 150_000; i++) waiting.add({ ...pod, key: String(i) }, refusers);
+    expect(waiting.podsToRetry({ event: "node-added" })).toHaveLength(150_000);
+  });
+
   it("returns all equivalent pods that an event helps, except deleted pods", () => {
     const waiting = new UnschedulablePods();
     const refuser: RefusingPlugin = { name: "Test", helpedBy: ["node-added"], sign: () => "" };

@@ -3,6 +3,7 @@
  * plugins are asked once per group of equivalent pods (kube-scheduler's QueueingHintFn). Events
  * that no pod waits for cost nothing. Pure.
  */
+import { pushAll } from "@sagong/base";
 import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
 import { type PodInfo, priorityOf } from "../framework/pod-info.js";
 
@@ -62,7 +63,7 @@ export class UnschedulablePods {
   podsToRetry(change: ClusterChange): readonly string[] {
     const helped: string[] = [];
     for (const { refusers, sample, pods } of this.#byEvent.get(change.event) ?? [])
-      if (mayHelp(refusers, sample, change)) helped.push(...pods);
+      if (mayHelp(refusers, sample, change)) pushAll(helped, pods);
     return helped;
   }
 

@@ -49,7 +49,7 @@ export async function listDeletedContents(
     if (MOMENTARY.has(resource.resource)) continue;
     try {
       const { items } = await past.calls.list(resource, { namespace });
-      found.push(...items.map((object) => ({ resource, object })));
+      for (const object of items) found.push({ resource, object });
     } catch (error) {
       if (!isApiError(error)) throw error;
       if (isApiError(error, "NotFound")) continue; // The kind did not exist yet.

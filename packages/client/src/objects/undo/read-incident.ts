@@ -1,6 +1,6 @@
 /** Reads the changes since a time, and divides them into those to undo and those of other users. */
 import { isSecret, keyOf, type KubeObject, qualifiedResource } from "@sagong/api";
-import { formatCount, sleep } from "@sagong/base";
+import { formatCount, pushAll, sleep } from "@sagong/base";
 import { ObjectError } from "../object-error.js";
 import type { RecentChange, RecentChanges } from "../object-history-types.js";
 import type { ObjectSession } from "../object-session.js";
@@ -64,7 +64,8 @@ export async function readIncident(
   const undone: RecentChange[] = [];
   for (const change of own) {
     const contents = await readDeletedContents(session, change);
-    undone.push(await withSecretValues(session, change), ...contents.undone);
+    undone.push(await withSecretValues(session, change));
+    pushAll(undone, contents.undone);
     notes.push(...contents.notes);
   }
   return { count: own.length, undone, others, notes };

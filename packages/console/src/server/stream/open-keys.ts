@@ -30,7 +30,7 @@ export async function followKeys(
     isSending = false;
   };
   for await (const { events } of cluster.store.client.watch({ ...rangeBytes(range), signal })) {
-    waiting.push(...events.map(keyEvent));
+    for (const event of events) waiting.push(keyEvent(event));
     omitted += waiting.splice(0, waiting.length - MAX_EVENTS).length;
     if (!isSending) void sendWaiting();
   }

@@ -7,7 +7,7 @@
  * I2 Within a transaction nothing is used before it exists, or deleted while it is still used.
  */
 import { ipFamilyOf } from "@sagong/api/meta";
-import { groupBy } from "@sagong/base";
+import { groupBy, pushAll } from "@sagong/base";
 import type { PodPolicies } from "../plan/pod-policies.js";
 import type { TrafficChange } from "../plan/traffic-plan.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
@@ -70,7 +70,7 @@ export class PolicyTable {
     const chains = this.#changePolicies(policies);
     for (const [purpose, { name, type }] of this.#sets)
       if (!setsBefore.has(purpose)) lines.push(this.#line("add set", `${name} { type ${type}; }`));
-    lines.push(...chains.written, ...this.#changeElements(standings), ...chains.removed);
+    pushAll(lines, [...chains.written, ...this.#changeElements(standings), ...chains.removed]);
     for (const [purpose, { name }] of setsBefore)
       if (!this.#sets.has(purpose)) lines.push(this.#line("delete set", name));
     return lines.join("\n");

@@ -23,8 +23,7 @@ export async function folderUsage(path: string): Promise<FolderUsage> {
     bytes += found.blocks * BLOCK_BYTES;
     inodes++;
     if (!found.isDirectory()) continue;
-    const parent = one;
-    left.push(...(await readdir(one).catch(() => [])).map((name) => join(parent, name)));
+    for (const name of await readdir(one).catch(() => [])) left.push(join(one, name));
   }
   return { bytes, inodes };
 }
