@@ -66,6 +66,8 @@ export const target: Target = {
     );
     // kubectl reads a quoted star as a wildcard. We read it as a name.
     if (!isOk || text.includes("['*']")) return;
+    // kubectl's wildcard also lists the bytes of a string. The document has no such numbers.
+    if (text.includes(".*") && /\b\d{2,3}\b/.test(output)) return;
     const ours = render(text);
     if (ours === undefined)
       throw new CheckFailure("refuses a template that kubectl accepts", output);
