@@ -60,22 +60,32 @@ function render(nodes: readonly TemplateNode[], scope: Scope): string {
 function walk(path: JsonPath, scope: Scope): readonly unknown[] {
   let values: readonly unknown[] = [scope.current];
   scope.budget.spend(1);
-  for (const step of path.steps) values = values.flatMap((value) => visit(step, value, scope));
+  for (const step of path.steps) values = visit(step, values, scope);
   return values;
 }
 
-function visit(step: Step, value: unknown, scope: Scope): readonly unknown[] {
-  const found = applyStep(step, value, scope);
-  scope.budget.spend(1 + found.length);
-  return found;
+function visit(step: Step, values: readonly unknown[], scope: Scope): readonly unknown[] {
+  // All matches of a union's first part come before those of the second, as in kubectl.
+  if (step.kind === "union")
+    return values.length === 0 ? [] : step.of.flatMap((one) => visit(one, values, scope));
+  return values.flatMap((value) => {
+    const found = applyStep(step, value, scope);
+    scope.budget.spend(1 + found.length);
+    return found;
+  });
 }
 
-function applyStep(step: Step, value: unknown, scope: Scope): readonly unknown[] {
+function applyStep(
+  step: Exclude<Step, { kind: "union" }>,
+  value: unknown,
+  scope: Scope,
+): readonly unknown[] {
   switch (step.kind) {
-    case "field":
-      return isRecord(value) && Object.hasOwn(value, step.name) && value[step.name] !== undefined
-        ? [value[step.name]]
-        : [];
+    case "field": {
+      const found = fieldOf(value, step.name);
+      if (found.length > 0 || !step.nested) return found;
+      return walk(step.nested, { ...scope, current: value });
+    }
     case "wildcard":
       return childrenOf(value);
     case "descent":
@@ -90,13 +100,17 @@ function applyStep(step: Step, value: unknown, scope: Scope): readonly unknown[]
       return Array.isArray(value)
         ? value.slice(step.from, step.to).filter((_item, at) => at % step.by === 0)
         : [];
-    case "union":
-      return step.of.flatMap((one) => visit(one, value, scope));
     case "filter":
       return childrenOf(value).filter((current) =>
         matchesFilter(step.filter, { ...scope, current }),
       );
   }
+}
+
+function fieldOf(value: unknown, name: string): readonly unknown[] {
+  return isRecord(value) && Object.hasOwn(value, name) && value[name] !== undefined
+    ? [value[name]]
+    : [];
 }
 
 function childrenOf(value: unknown): readonly unknown[] {

@@ -40,6 +40,8 @@ describe("renderTemplate()", () => {
     ["{.items[0].metadata.labels.app\\.kubernetes\\.io/name}", "web"],
     ["{.items[0].metadata.labels['app.kubernetes.io/name']}", "web"],
     ["{.items[0].metadata['name','labels']}", 'a {"app.kubernetes.io/name":"web"}'],
+    ["{.items[*]['metadata.name', 'spec.replicas']}", "a b 3 10"],
+    ["{.items[0]['metadata.labels.app\\.kubernetes\\.io/name']}", "web"],
     ['{.items[?(@.metadata.name=="b")].spec.replicas}', "10"],
     ["{.items[?(@.metadata.name!='b')].spec.replicas}", "3"],
     ["{.items[?(@.spec.replicas>3)].metadata.name}", "b"],

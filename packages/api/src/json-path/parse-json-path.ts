@@ -7,7 +7,8 @@ import { pushAll } from "@sagong/base";
 import { type Integer, numberOf } from "../codec/integer.js";
 
 export type Step =
-  | { readonly kind: "field"; readonly name: string }
+  // `['a.b']` also has the path `.a.b`, which applies if no field has the whole name.
+  | { readonly kind: "field"; readonly name: string; readonly nested?: JsonPath }
   | { readonly kind: "wildcard" }
   | { readonly kind: "descent" }
   | { readonly kind: "slice"; readonly from?: number; readonly to?: number; readonly by: number }
@@ -187,8 +188,14 @@ class Parser {
 
   #element(): Step {
     if (this.#take("*")) return { kind: "wildcard" };
-    if (this.#peek() === "'" || this.#peek() === '"')
-      return { kind: "field", name: this.#parseQuotedString() };
+    if (this.#peek() === "'" || this.#peek() === '"') {
+      const start = this.#at + 1;
+      const name = this.#parseQuotedString();
+      const parts = this.#text.slice(start, this.#at - 1).split(/(?<!\\)\./);
+      if (parts.length === 1 || parts.length > MAX_STEPS) return { kind: "field", name };
+      const steps = parts.map((part): Step => ({ kind: "field", name: part.replaceAll("\\", "") }));
+      return { kind: "field", name, nested: { steps } };
+    }
     const match = /^(-?\d+)?(?:(:)(-?\d+)?(?::(-?\d+))?)?/.exec(this.#text.slice(this.#at));
     const [whole = "", from, colon, to, by] = match ?? [];
     if (whole === "")
