@@ -36,7 +36,7 @@ export function requestUriError(text: string): string | undefined {
   const parse = `parse ${JSON.stringify(text)}: `;
   if (text === "") return `${parse}empty url`;
   if (CONTROL.test(text)) return `${parse}net/url: invalid control character in URL`;
-  if (OPAQUE.test(text)) return undefined;
+  if (text === "*" || OPAQUE.test(text)) return undefined;
   // A request has no fragment, so `#` is a part of its host or path.
   const [, scheme = "", host = "", path = ""] = FORM.exec(text) ?? [];
   const userinfo = USERINFO.exec(text)?.[1] ?? "";
