@@ -42,9 +42,11 @@ const NOT_COMPARED = [
   /\.(?:isInteger|asInteger|asApproximateFloat)\(/,
   // Go reads most quantities without digits as 0, such as `.` and `Ki`. We refuse them.
   /uantity\('(?!')[+-]?\.?(?:[numkMGTPE]|[KMGT]i|[eE][+-]?\d+)?'/,
-  // The checker assumes that items of an open type are ints. Only Go then refuses items of other
-  // types at run time.
-  /dyn\(.*\.(?:flatten|unwrapOpt)\(\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
+  // A part of a text may be such a quantity, too.
+  /uantity\(.*\.(?:charAt|substring|replace|split|find)/s,
+  // The checker assumes that items of an open type are ints, as after `dyn(a).reverse()`. Only Go
+  // then refuses items of other types at run time.
+  /dyn\(.*\.\w+\([^()]*\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
   // Go finds no field in an optional that is an item of a list, although its checker allows it.
   /optional\..*\]\)*\.\w+(?![\w(])/s,
   // Go accepts other types than the declared ones, and an hour with one digit.

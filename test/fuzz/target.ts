@@ -7,6 +7,8 @@ export interface Target {
   makeCase(dice: Dice): FuzzCase | Promise<FuzzCase>;
   /** Compares the parser with a program, for many inputs at once. Only long runs call it. */
   compare?(inputs: readonly Buffer[]): Promise<Comparison>;
+  /** Distance between the seeds that are compared. Comparisons should take a third of the time. */
+  readonly comparedEvery?: number;
   /** Number of inputs for one call of `compare`. Default: 10. */
   readonly batchCases?: number;
 }

@@ -16,16 +16,14 @@ const SLOW_MS = 500;
 const SLOW_MS_PER_BYTE = 0.005;
 /** CPU time for shrinking one input. */
 const SHRINK_MS = 5_000;
-/** Cases are also compared with a program, in small batches and for a share of the wall time. */
-const COMPARED = { cases: 10, share: 0.3, bytesMax: 100_000 };
+/** Some cases are also compared with a program, in small batches. */
+const COMPARED = { cases: 10, bytesMax: 100_000 };
 
 const { module, seed: first, endSeed, endMs, isLong, known, memory } = workerData as WorkerData; // From `runTarget`.
 const { target } = (await import(module)) as { readonly target: Target }; // Every target file has it.
 const progress = new Progress(memory);
 const kinds = new Set(known);
 const batch = new Map<Buffer, number>();
-const beganMs = performance.now();
-let comparedMs = 0;
 
 for (let seed = first; seed < endSeed && Date.now() < endMs; seed++) {
   progress.begin(seed, Buffer.alloc(0));
@@ -33,27 +31,25 @@ for (let seed = first; seed < endSeed && Date.now() < endMs; seed++) {
   const result = await runCase(one, seed, one.input);
   progress.countCase(result === true);
   if (result instanceof CheckFailure) await shrinkAndPost(one, seed, result);
-  else if (shouldCompare(one)) batch.set(one.input, seed);
+  else if (shouldCompare(one, seed)) batch.set(one.input, seed);
   if (batch.size === (target.batchCases ?? COMPARED.cases)) await compareBatch();
 }
 if (batch.size > 0) await compareBatch();
 parentPort?.postMessage("done");
 
-function shouldCompare({ input, isComparable = true }: FuzzCase): boolean {
-  const isDue = comparedMs <= COMPARED.share * (performance.now() - beganMs);
+function shouldCompare({ input, isComparable = true }: FuzzCase, seed: number): boolean {
+  const isDue = (seed - first) % (target.comparedEvery ?? 1) === 0;
   return (
     isLong && "compare" in target && isComparable && isDue && input.length <= COMPARED.bytesMax
   );
 }
 
 async function compareBatch(): Promise<void> {
-  const startMs = performance.now();
   progress.pause();
   const { compared = 0, differences = [] } = (await target.compare?.([...batch.keys()])) ?? {};
   for (const { input, fault } of differences) post(fault, batch.get(input) ?? first, input);
   progress.countCompared(compared);
   batch.clear();
-  comparedMs += performance.now() - startMs;
 }
 
 async function runCase(

@@ -67,6 +67,7 @@ export const target: Target = {
     const input = dice.oneIn(3) ? mutate(dice, valid, WORDS) : Buffer.from(valid);
     return { input, check: (bytes) => check(bytes.toString()) };
   },
+  comparedEvery: 40,
   compare: compareExpressions,
   // Each comparison starts a server.
   batchCases: 5_000,

@@ -45,6 +45,7 @@ export const target: Target = {
       },
     };
   },
+  comparedEvery: 300,
   compare: compareWith("docker-compose", (input, run) => {
     if (input.toString().split("$").length - 1 > COMPARED_DOLLARS_MAX) return;
     const ours = read(input);

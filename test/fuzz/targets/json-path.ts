@@ -32,6 +32,8 @@ const NESTINGS = [
   ["[0,0]", ""],
   ["..", ""],
 ] as const;
+/** kubectl slices several lists only up to the first one whose slice is empty. */
+const SLICE_OF_SEVERAL = /(?:[,*:?]|\.\.)[^{}]{0,200}\[(?:\*|-?\d?:)/;
 
 export const target: Target = {
   makeCase(dice) {
@@ -51,6 +53,7 @@ export const target: Target = {
       },
     };
   },
+  comparedEvery: 700,
   compare: compareWith("kubectl", (input, run) => {
     const [text, files] = [input.toString(), { "a.json": JSON.stringify(DOCUMENT) }];
     const { isOk, output } = run(
@@ -71,9 +74,10 @@ export const target: Target = {
     const ours = render(text);
     if (ours === undefined)
       throw new CheckFailure("refuses a template that kubectl accepts", output);
+    if (SLICE_OF_SEVERAL.test(text) && output.length < ours.length) return;
     // Go visits the fields of an object in random order.
     const sorted = (all: string): string =>
-      /\*|\.\./.test(text) ? all.split("").toSorted().join("") : all;
+      /\.[*.]/.test(text) ? all.split("").toSorted().join("") : all;
     if (sorted(ours) !== sorted(output))
       expectSame("prints something else than kubectl", ours, output);
   }),
@@ -109,7 +113,7 @@ function path(dice: Dice): string {
     dice.choose(
       () => `.${name()}`,
       () => `.c${subscript(dice)}`,
-      () => dice.pick([`..${name()}`, `['${name()}']`, "['a','b']", ".a"]),
+      () => dice.pick([`..${name()}`, `['${name()}']`, "['a','b']", "['a.a', 'b']", ".a"]),
     );
   return dice.pick(["", "", "", "$", "@"]) + dice.list(1, 3, step).join("");
 }

@@ -69,6 +69,7 @@ export const target: Target = {
       },
     };
   },
+  comparedEvery: 20,
   compare: compareWith("tar", async (input, run) => {
     const ours = await read([input]);
     if (!ours || isAmbiguous(input)) return;
