@@ -3,6 +3,7 @@
  * store's client.
  */
 import { ApiError, expiredError, type KubeObject } from "@sagong/api";
+import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { errorText, prefixEnd } from "@sagong/base";
 import {
   CompactedError,
@@ -132,7 +133,9 @@ export class KvStorage implements Storage {
     ttlSeconds?: number,
   ): Promise<number | undefined> {
     if (ttlSeconds !== undefined) return this.commit([{ key, object, expected, ttlSeconds }]);
-    if (key.startsWith(LEADER_LEASES)) await this.#shared.batcher?.gather();
+    // A leader that stops waits for the release of its lease, which has no holder.
+    if (key.startsWith(LEADER_LEASES) && (object as Lease).spec?.holderIdentity)
+      await this.#shared.batcher?.gather();
     const put = putOp(key, this.#codec.encode(key, object), undefined);
     if (key.startsWith(NODE_LEASES)) await this.#shared.batcher?.waitForHeartbeats();
     return this.#transact([{ key, expected }], [put]);
