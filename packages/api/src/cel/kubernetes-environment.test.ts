@@ -73,6 +73,7 @@ describe("kubernetesEnvironment()", () => {
     ["isURL('https://a#b') || isURL('https://a/#%zz')", false],
     ["url('mailto:a@b').getEscapedPath()", ""],
     ["isURL('data:100%') && isURL('*')", true],
+    ["isURL('https://[1:2]/') || isURL('https://[1::2::3]/')", false],
     ["isURL('https://[fe80::1%25eth0]/') && !isURL('https://[1.2.3.4]/')", true],
     ["isURL('https://a/b%2') || isURL('https://a%41') || isURL('https://%z@a')", false],
     ["url('https://a/b#c?d').getEscapedPath()", "/b"],

@@ -1,4 +1,5 @@
 /** Parses URLs like Go's `url.ParseRequestURI`: with a scheme, or as an absolute path. */
+import { ipFamilyOf } from "./ip-address.js";
 
 export interface RequestUri {
   readonly scheme: string;
@@ -15,7 +16,7 @@ const OPAQUE = /^[a-zA-Z][a-zA-Z0-9+.-]*:(?!\/)/;
 // oxlint-disable-next-line no-control-regex -- such characters are what is looked for
 const CONTROL = /[\u0000-\u001f\u007f]/;
 /** A name, or an IPv6 address in brackets that may have a zone. A port may follow. */
-const HOST = /^(?:\[[0-9a-f]*:[0-9a-f:.]+(?:%25[^[\]]+)?\]|[^[\]:]*)(?::\d*)?$/i;
+const HOST = /^(?:\[([^[\]%]+)(?:%25[^[\]]+)?\]|[^[\]:]*)(?::\d*)?$/;
 /** The printable characters that Go refuses in a host. */
 const NOT_IN_HOST = /[ #\\^`{|}]/;
 const BAD_ESCAPE = /%(?![0-9a-f]{2}).{0,2}/i;
@@ -44,7 +45,9 @@ export function requestUriError(text: string): string | undefined {
   if (escape) return `${parse}invalid URL escape ${JSON.stringify(escape[0])}`;
   const [character] = NOT_IN_HOST.exec(host) ?? [];
   if (character) return `${parse}invalid character ${JSON.stringify(character)} in host name`;
-  if (!HOST.test(host)) return `${parse}invalid character in host name`;
+  const [whole, address] = HOST.exec(host) ?? [];
+  if (whole === undefined) return `${parse}invalid character in host name`;
+  if (address !== undefined && ipFamilyOf(address) !== "IPv6") return `${parse}invalid IP-literal`;
   if (NOT_IN_USERINFO.test(userinfo)) return `${parse}net/url: invalid userinfo`;
   if (scheme !== "" || text.startsWith("/")) return undefined;
   return `${parse}invalid URI for request`;
