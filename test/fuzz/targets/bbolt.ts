@@ -49,9 +49,9 @@ export const target: Target = {
       },
     };
   },
+  comparedEvery: 100,
   // Values have no checksums, so damage may change them. etcd must then read the same changed
   // values.
-  comparedEvery: 100,
   compare: compareWith("etcdctl", (input, run) => {
     const buckets = tryParse(DamagedFileError, () => readBuckets(input));
     if (!buckets || input.readUInt32LE(FREE_LIST_OVERFLOW_AT) > 0) return;
