@@ -18,7 +18,10 @@ const LITERALS: Readonly<Record<string, readonly string[]>> = {
   "google.protobuf.Timestamp": words("timestamp(0) timestamp('9999-12-31T23:59:59Z')"),
   "kubernetes.Quantity": words("quantity('1') quantity('1.5Gi') quantity('-1e30')"),
   "kubernetes.Semver": words("semver('1.2.3') semver('1.2.3-a.1')"),
-  "kubernetes.URL": words("url('https://a:1/b%20c?d=e&d=f') url('/a')"),
+  "kubernetes.URL": words(
+    "url('https://a:1/b%20c?d=e&d=f') url('/a') url('DB://u:p@a:1,b:2/c') url('//%c3%a9/(%41)é#b') " +
+      "url('https://[fe80::1%25eth0]:1?a=%zz&b;c=1&d=e+f') url('mailto:a@b')",
+  ),
   "kubernetes.NamedFormat": words("format.dns1123Label() format.uuid()"),
   "net.IP": words("ip('10.0.0.1') ip('fe80::1')"),
   "net.CIDR": words("cidr('10.0.0.1/8') cidr('::/0')"),

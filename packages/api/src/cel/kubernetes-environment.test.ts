@@ -80,6 +80,18 @@ describe("kubernetesEnvironment()", () => {
     ["int(url('https://a').getPort())", "error: type conversion error from 'string' to 'int'"],
     ["isURL('https://a:b%20@c') && !isURL('https://a#@c')", true],
     ["isURL('https://a<b>/{c}')", true],
+    ["url('mongodb://a:1,b:2/db').getHostname()", "a:1,b"],
+    ["isURL('https://a:1,b:2/') || isURL('mongodb://a:1,b:c/')", false],
+    ["isURL('//a b') && url('///a').getHost() + url('//b/c').getHost() == 'b'", true],
+    ["url('https://%c3%a9.example').getHost()", "é.example"],
+    ["url('https://[fe80::1%25eth0]:1').getHostname()", "fe80::1%eth0"],
+    ["url('/%41(b)').getEscapedPath() + url('/%41(b) ').getEscapedPath()", "/%41(b)/A%28b%29%20"],
+    ["url('/?a=%zz&b;c=1&d=e+f%20g&h').getQuery()", { d: ["e f g"], h: [""] }],
+    ["url('HTTPS://a/b c') == url('https://a/b%20c') && url('/a#b') != url('/a#c')", true],
+    [
+      "url('/a?b#%zz').getHost()",
+      'error: URL parse error during conversion from string: parse "/a?b#%zz": invalid URL escape "%zz"',
+    ],
     // Addresses
     ["ip('127.0.0.1').isLoopback() && ip('fe80::1').isLinkLocalUnicast()", true],
     ["ip('::1').family()", 6],

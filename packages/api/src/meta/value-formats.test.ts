@@ -26,6 +26,7 @@ describe("formatCheck()", () => {
     ["ssn", "123-45-6789", "123-456-789"],
     ["uri", "https://example.com/a?b=c", "example.com"],
     ["uri", "/path", "a path"],
+    ["uri", "postgres://a:5432,b:5432/db", "postgres://a:5432,b:port/db"],
     ["uuid", "123E4567-e89b-12d3-a456-426614174000", "123e4567"],
     ["uuid4", "123e4567-e89b-42d3-a456-426614174000", "123e4567-e89b-12d3-a456-426614174000"],
   ])("%s accepts %j and rejects %j", (format, right, wrong) => {

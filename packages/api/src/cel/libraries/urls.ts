@@ -1,5 +1,12 @@
 /** `url("https://example.com/a?b=c")`, with its methods (k8s.io/apiserver/pkg/cel/library/urls.go). */
-import { splitUri, requestUriError } from "../../meta/request-uri.js";
+import { equalTrees } from "../../codec/json-tree.js";
+import {
+  escapedPath,
+  parseQuery,
+  parseUrl,
+  requestUriError,
+  type UrlParts,
+} from "../../meta/request-uri.js";
 import {
   declareFunction,
   declareMethod,
@@ -14,31 +21,22 @@ const TYPE = opaqueType("kubernetes.URL");
 
 class Url extends OpaqueValue {
   readonly type: CelType = TYPE;
-  readonly text: string;
-  readonly scheme: string;
-  readonly host: string;
-  readonly path: string;
-  readonly query: string;
+  readonly parts: UrlParts;
 
-  constructor(text: string) {
+  constructor(parts: UrlParts) {
     super();
-    const { scheme, host, path, query } = splitUri(text);
-    this.text = text;
-    this.scheme = scheme;
-    this.host = host;
-    this.path = path;
-    this.query = query;
+    this.parts = { ...parts, path: escapedPath(parts.path) };
   }
 
   equals(other: OpaqueValue): boolean {
-    return other instanceof Url && other.text === this.text;
+    return other instanceof Url && equalTrees(other.parts, this.parts);
   }
 }
 
 function urlOf(text: string): Value {
-  const error = requestUriError(text);
-  if (error === undefined) return new Url(text);
-  return new CelError(`URL parse error during conversion from string: ${error}`);
+  const parts = requestUriError(text) ?? parseUrl(text);
+  if (typeof parts !== "string") return new Url(parts);
+  return new CelError(`URL parse error during conversion from string: ${parts}`);
 }
 
 const PORT = /:(\d*)$/;
@@ -49,29 +47,17 @@ export const URLS: readonly Overload[] = [
     ...READS_FIRST,
     estimate: ONE,
   }),
-  declareMethod("kubernetes.URL.getScheme(): string", ({ scheme }: Url) => scheme),
-  declareMethod("kubernetes.URL.getHost(): string", ({ host }: Url) => host),
-  declareMethod("kubernetes.URL.getHostname(): string", ({ host }: Url) =>
-    host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
+  declareMethod("kubernetes.URL.getScheme(): string", ({ parts }: Url) => parts.scheme),
+  declareMethod("kubernetes.URL.getHost(): string", ({ parts }: Url) => parts.host),
+  declareMethod("kubernetes.URL.getHostname(): string", ({ parts }: Url) =>
+    parts.host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
   ),
-  declareMethod("kubernetes.URL.getPort(): string", ({ host }: Url) => PORT.exec(host)?.[1] ?? ""),
-  declareMethod("kubernetes.URL.getEscapedPath(): string", ({ path }: Url) =>
-    path.replaceAll(/[^\w\-.~!$&'()*+,;=:@/%[\]]/gu, encodeURIComponent),
+  declareMethod(
+    "kubernetes.URL.getPort(): string",
+    ({ parts }: Url) => PORT.exec(parts.host)?.[1] ?? "",
   ),
-  declareMethod("kubernetes.URL.getQuery(): map<string, list<string>>", ({ query }: Url) => {
-    const found = new Map<string, string[]>();
-    for (const part of query.split("&")) {
-      const [name = "", value = ""] = part.split(/=(.*)/s).map(decodeQueryPart);
-      if (part !== "") found.set(name, [...(found.get(name) ?? []), value]);
-    }
-    return PlainMap.of(found);
-  }),
+  declareMethod("kubernetes.URL.getEscapedPath(): string", ({ parts }: Url) => parts.path),
+  declareMethod("kubernetes.URL.getQuery(): map<string, list<string>>", ({ parts }: Url) =>
+    PlainMap.of(parseQuery(parts.query ?? "")),
+  ),
 ];
-
-function decodeQueryPart(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll("+", " "));
-  } catch {
-    return text; // An invalid escape sequence stays as it is.
-  }
-}
