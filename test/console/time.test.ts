@@ -105,6 +105,18 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await checkAccessibility(page);
   });
 
+  it("draws the timeline for its width before the browser reports a size", async () => {
+    await visit("pods");
+    await page.locator(".timeline").waitFor({ state: "detached" });
+    await page.evaluate("ResizeObserver.prototype.observe = () => {}");
+    await visit("timeline?namespace=default");
+    await page.locator(".lane").first().waitFor();
+    const labels = await page.locator(".axis span").count();
+    await page.reload();
+    await page.locator(".timeline").waitFor();
+    expect(labels).toBeGreaterThan(1);
+  });
+
   it("says why a pod was failing, even after the pod was replaced", async () => {
     const found = await kubectl(["get", "pods", "-l", "app=web", "-o", "json"]);
     const pods = JSON.parse(found) as PodList;
@@ -112,10 +124,12 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await kubectl(["set", "env", "deployment/web", "MODE=good"]);
     await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
     await visit("pods");
+    await page.locator(".timeline").waitFor({ state: "detached" });
     await visit("timeline?namespace=default");
     const link = page.getByRole("link", { name: "web", exact: true });
     const row = page.locator(".timeline > ul > li").filter({ has: link });
-    await row.locator(".lane button").last().click();
+    const marks = row.locator(".lane").getByRole("button", { name: /change/ });
+    await marks.last().click();
     const change = row.locator("details").last();
     await change.evaluate((element) => element.setAttribute("open", ""));
     await change.getByText(/bad → good/).waitFor();

@@ -53,6 +53,7 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
     updateVisibleRows();
   };
   useLayoutEffect(() => {
+    updateVisibleRows();
     const observer = new ResizeObserver(updateVisibleRows);
     if (frame.current) observer.observe(frame.current);
     return () => observer.disconnect();

@@ -36,9 +36,11 @@ export function Lanes({ rows, view, onZoom, ...shared }: LanesProps): JSX.Elemen
   /** Width of the axis and of the lanes. */
   const widthPx = useSignal(0);
   useLayoutEffect(() => {
-    const observer = new ResizeObserver(() => {
+    const measure = (): void => {
       widthPx.value = axis.current?.clientWidth ?? 0;
-    });
+    };
+    measure();
+    const observer = new ResizeObserver(measure);
     if (axis.current) observer.observe(axis.current);
     return () => observer.disconnect();
   }, []);
