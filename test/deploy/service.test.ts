@@ -96,6 +96,11 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
   });
 
   it("shows strangers only ssh and the published ports", async () => {
+    // A node refuses its node port until its proxy has seen a ready pod.
+    for (const { publicAddress } of all)
+      await retryUntil(`the node port of ${publicAddress}`, WAIT_MS, () =>
+        site.laptop.runOrThrow(`timeout 2 bash -c ': </dev/tcp/${publicAddress}/30001'`),
+      );
     expect(await Promise.all(all.map(scan))).toEqual([
       "22 80 443 2222 8080 30001",
       ...all.slice(1).map(() => "22 2222 8080 30001"),
