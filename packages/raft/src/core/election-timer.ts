@@ -5,7 +5,7 @@
  *               the same as restarted if pre-vote is off or the member must start slowly
  *   restarted   a random timeout of [n, 2n) ticks, as in the Raft paper
  *   suspected   a short timeout by rank: the connection to the leader broke, the leader has
- *               resigned, or the votes of a term are split
+ *               resigned, the votes of a term are split, or a pre-vote asked for a past term
  *
  * A suspicion alone does not depose a leader: one heartbeat ends it, and a majority must share it.
  */

@@ -327,7 +327,10 @@ export class Raft {
     // exist yet.
     if (message.kind === "pre-vote") return;
     if (message.kind === "pre-vote-response" && message.granted) return;
+    const wasAsking = this.role === "pre-candidate" && message.kind === "pre-vote-response";
     this.#becomeFollower(message.term, isLeaderMessage(message) ? message.from : undefined);
+    // The timeout has passed already, and this member may have the only log that can win.
+    if (wasAsking && !this.isStalled) this.#electionTimer.suspectLeader();
   }
 
   /** Tells a deposed leader or a lagging candidate our term (§5.1). */
