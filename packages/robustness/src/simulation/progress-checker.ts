@@ -16,6 +16,8 @@
  * E4 a member that needs a snapshot from a leader whose disk is slow or hangs.
  * E5 a majority with a member that needs a snapshot, while that member waits for a slow job thread.
  *    The thread verifies the snapshot. The time counts from the thread's last call.
+ * E6 a leader that returns from its trouble in the middle of an election. Its messages restart the
+ *    voters' timeouts, and then the candidate deposes it. The time counts from that moment.
  *
  * Drawn conditions add their own delays to the limit.
  */
@@ -141,10 +143,20 @@ export class ProgressChecker {
       if (!this.#leaderTroubles.has(key)) this.#leaderStruckMs = world.nowMs;
       this.#leaderTroubles.add(key);
     }
+    if (!leader && this.#hasReturnedDuringElection()) this.#leaderStruckMs = world.nowMs;
     this.#leader = leader && { member: leader, term: leader.raftStatus()?.term ?? 0 };
     const mayAlarm = members.some((member) => this.#mayRaiseSpaceAlarm(member));
     const isExcused = world.nowMs < this.#mayBeFullUntilMs;
     if (mayAlarm || (isExcused && troubles !== "")) this.#mayBeFullUntilMs = world.nowMs + ALARM_MS;
+  }
+
+  /** Whether the leader of the previous check has recovered, and has met a newer term (E6). */
+  #hasReturnedDuringElection(): boolean {
+    if (!this.#leader) return false;
+    const { member, term } = this.#leader;
+    const hadTrouble = [...this.#leaderTroubles].some((key) => key.endsWith(` in term ${term}`));
+    const isDeposed = (member.raftStatus()?.term ?? 0) > term;
+    return hadTrouble && isDeposed && this.#activeFaultsOf(member).length === 0;
   }
 
   /** Whether the member may have raised the space alarm for the whole cluster (E3). */

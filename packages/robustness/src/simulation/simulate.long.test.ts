@@ -91,4 +91,15 @@ describe("simulate()", () => {
     },
     TIMEOUT_MS,
   );
+
+  it.each([320, 338])(
+    "elects a leader in time after the old one returned during the election (seed %i)",
+    async (seed) => {
+      const parameters = { everyMs: 1_900, leader: true };
+      const schedule = [{ fault: "event-loop-block", atMs: 2_000, durationMs: 25_000, parameters }];
+      const run = { seed, members: 3, conditions: "plain", safetyMs: 120_000, schedule } as const;
+      expect((await worker.run(run)).violations).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
 });
