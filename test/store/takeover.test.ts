@@ -2,6 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { watch } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { crc32c } from "@sagong/base";
@@ -51,9 +52,11 @@ describe.skipIf(!etcd || !etcdctl)("a takeover", () => {
     const sums = [];
     for (const member of members) {
       await waitForWrites(members.filter((other) => other !== member));
+      // The last etcd has no majority, so it writes no more snapshots.
+      if (member !== members.at(-1)) await waitForSnapshotFile(member);
       await stopEtcd(member, "SIGKILL");
       sums.push(sumEtcdFiles(member));
-      member.spawn(CHECKED);
+      await member.start(CHECKED);
     }
     const { acknowledged } = await load.stop();
     // etcd 3.4 has another hash of the password on each member, which must not count as damage.
@@ -154,6 +157,14 @@ async function waitForWrites(some: readonly StoreProcess[]): Promise<void> {
     },
     POLL_MS,
   );
+}
+
+/** Resolves when etcd begins a snapshot, so that a kill often leaves the snapshot unfinished. */
+async function waitForSnapshotFile({ dataDir }: StoreProcess): Promise<void> {
+  const signal = AbortSignal.timeout(LIMIT_MS);
+  for await (const { filename } of watch(join(dataDir, "member/snap"), { signal })) {
+    if (filename?.endsWith(".snap")) return;
+  }
 }
 
 function sumEtcdFiles({ dataDir }: StoreProcess): readonly string[] {

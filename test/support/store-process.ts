@@ -100,8 +100,8 @@ export class StoreProcess {
   }
 
   /** Starts the member. Resolves when it listens. */
-  async start(): Promise<void> {
-    this.spawn();
+  async start(words: readonly string[] = []): Promise<void> {
+    this.spawn(words);
     const isReady = await retryUntil(`${this.name} listens or ends`, READY_LIMIT_MS, async () => {
       if (LISTENING.test(this.#output)) return true;
       if (!this.isRunning) return false;

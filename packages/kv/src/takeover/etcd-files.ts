@@ -9,6 +9,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readdir, readFile, rm, symlink } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { crc32c } from "@sagong/base";
+import { MessageDecodeError } from "@sagong/rpc/message";
 import { levelDatabases } from "../backend/level-databases.js";
 import { isLocked } from "../disk/node-member-disk.js";
 import { RaftSnapshot, SnapFile, WalSnapshot } from "../gen/takeover.js";
@@ -32,11 +33,19 @@ export class EtcdFiles {
     this.walDir = walDir;
   }
 
-  /** Reads the log from the last snapshot that the database includes. */
+  /**
+   * Reads the log from the last snapshot that the database includes. A killed etcd may leave a part
+   * of a snapshot file, which its log does not mention yet. An earlier snapshot then replaces it.
+   */
   async readLog(appliedIndex: number): Promise<Pick<EtcdData, "snapshot" | "log">> {
     const snapshots = await listNumbered(join(this.#member, "snap"), ".snap");
-    const snapshotPath = snapshots.findLast((path) => indexOf(path) <= appliedIndex);
-    const snapshot = snapshotPath === undefined ? undefined : await readSnapshot(snapshotPath);
+    let snapshot: RaftSnapshot | undefined;
+    let skipped: string | undefined;
+    for (const path of snapshots.filter((one) => indexOf(one) <= appliedIndex).toReversed()) {
+      snapshot = decodeSnapshot(await readFile(path));
+      if (snapshot) break;
+      skipped = path;
+    }
     const log = new EtcdLog(snapshot?.position ?? WalSnapshot.create(), appliedIndex);
     const segments = await listNumbered(this.walDir, ".wal");
     const first = segments.findLastIndex((path) => indexOf(path) <= log.start.index);
@@ -45,6 +54,9 @@ export class EtcdFiles {
     for (const path of segments.slice(first)) {
       const segment = { path, bytes: await readFile(path), isLast: path === segments.at(-1) };
       for (const record of reader.records(segment)) log.add(record);
+    }
+    if (skipped !== undefined && indexOf(skipped) <= (log.snapshotIndex ?? 0)) {
+      throw new TakeoverRefusal(`${skipped} is damaged`);
     }
     return { snapshot, log };
   }
@@ -101,8 +113,13 @@ function indexOf(path: string): number {
   return Number.parseInt(NUMBERED.exec(basename(path))?.[1] ?? "", 16);
 }
 
-async function readSnapshot(path: string): Promise<RaftSnapshot> {
-  const { crc, data } = SnapFile.decode(await readFile(path));
-  if (data.length === 0 || crc32c(data) !== crc) throw new TakeoverRefusal(`${path} is damaged`);
-  return RaftSnapshot.decode(data);
+/** Returns undefined if the file is incomplete or damaged. */
+function decodeSnapshot(bytes: Uint8Array): RaftSnapshot | undefined {
+  try {
+    const { crc, data } = SnapFile.decode(bytes);
+    return data.length > 0 && crc32c(data) === crc ? RaftSnapshot.decode(data) : undefined;
+  } catch (error) {
+    if (error instanceof MessageDecodeError) return undefined;
+    throw error;
+  }
 }

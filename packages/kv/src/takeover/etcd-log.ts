@@ -35,6 +35,11 @@ export class EtcdLog {
     return this.start.index + this.entries.length;
   }
 
+  /** Whether the records reach the snapshot. A killed etcd may have written only its file. */
+  get reachesStart(): boolean {
+    return this.#termAtStart === this.start.term || this.entries.length > 0;
+  }
+
   termAt(index: number): number | undefined {
     const { start, entries } = this;
     return index === start.index ? start.term : entries[index - start.index - 1]?.term;

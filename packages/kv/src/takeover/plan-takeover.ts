@@ -92,7 +92,7 @@ function checkLog(log: EtcdLog, { index, term, version }: DatabaseFacts): void {
       `etcd's database ends at entry ${index}, before its snapshot of entry ${snapshotIndex}`,
     );
   }
-  if (snapshotIndex < start.index && lastIndex === start.index) {
+  if (!log.reachesStart) {
     throw new TakeoverRefusal(`etcd's log ends before its snapshot of entry ${start.index}`);
   }
   const committed = Math.max(index, log.state.commit);

@@ -90,6 +90,27 @@ describe("takeOver()", () => {
     expect((await open()).keys).toEqual(["a", "b"]);
   });
 
+  // etcd writes the file of a snapshot, and then its record in the log.
+  describe.each([
+    ["an empty file", 0],
+    ["half a file", 50],
+    ["a whole file", undefined],
+  ])("after a kill that left %s of a snapshot without its record", (_file, bytes) => {
+    it("keeps a log that ends at the snapshot", async () => {
+      await writeSnapshot(4, 2, bytes);
+      await run();
+      expect(await open()).toMatchObject({ log: ["4@2"], keys: ["a"] });
+    });
+
+    it("keeps the entries after it, and the members of an earlier snapshot", async () => {
+      wal.snapshot(3, 1).request(5, 2, put("b"));
+      await writeSnapshot(3, 1);
+      await writeSnapshot(4, 2, bytes);
+      await run();
+      expect(await open()).toMatchObject({ members: ["m1"], keys: ["a", "b"] });
+    });
+  });
+
   it("puts its log beside etcd's in --wal-dir", async () => {
     walDir = join(dataDir, "fast");
     wal.request(5, 2, put("b"));
@@ -142,6 +163,8 @@ describe("takeOver() refuses, and leaves nothing behind, if", () => {
     ["entry 4 has term 3 in etcd's database, but 2 in its log", () => {}, { term: 3 }],
     ["before its snapshot of entry 9", () => wal.snapshot(9, 2), {}],
     ["etcd's log ends before its snapshot of entry 9", () => writeSnapshot(9, 2), { index: 9 }],
+    ["etcd's log ends before its snapshot of entry 4", () => writeSnapshot(4, 3), { term: 3 }],
+    ["0004.snap is damaged", () => wal.snapshot(4, 2) && writeSnapshot(4, 2, 50), {}],
     ["a change of members", () => wal.member(5, 4n), {}],
     ["a change of users or roles", () => wal.entry(5, 2, unknown), {}],
     ["keys of the v2 API", () => wal.entry(5, 2, v2), {}],
@@ -207,8 +230,8 @@ function start(): Promise<void> {
   return takeOver({ name: "m1", dataDir, walDir, electionTimeoutMs: 1_000 }, AROUND);
 }
 
-/** Writes a Raft snapshot whose only member is m1. */
-async function writeSnapshot(index: number, term: number): Promise<void> {
+/** Writes a Raft snapshot whose only member is m1. `bytes` cuts the file off. */
+async function writeSnapshot(index: number, term: number, bytes?: number): Promise<void> {
   const folder = (children: object): object => ({ Children: children });
   const member = folder({
     attributes: { Value: '{"name":"m1"}' },
@@ -225,7 +248,7 @@ async function writeSnapshot(index: number, term: number): Promise<void> {
   await mkdir(join(dataDir, "member/snap"), { recursive: true });
   await writeFile(
     join(dataDir, `member/snap/${name}.snap`),
-    SnapFile.encode({ crc: crc32c(data), data }),
+    SnapFile.encode({ crc: crc32c(data), data }).subarray(0, bytes),
   );
 }
 
