@@ -378,19 +378,19 @@ class Client implements EtcdClient {
     }
   }
 
-  async #call<Request, Response extends { readonly header?: ResponseHeader | undefined }>(
+  #call<Request, Response extends { readonly header?: ResponseHeader | undefined }>(
     method: MethodDescriptor<Request, Response, "unary">,
     request: Request,
     options: ClientCallOptions & { readonly repeat: RetryPolicy },
   ): Promise<Response> {
-    const response = await this.#endpoints.call(options.repeat, options, (channel, timeoutMs) =>
-      channel.unary(method, request, {
-        timeoutMs,
-        ...(options.signal ? { signal: options.signal } : {}),
-      }),
-    );
-    this.#leaderSearch?.observeHeader(response.header);
-    return response;
+    const send = (): Promise<Response> =>
+      this.#endpoints.call(options.repeat, options, (channel, timeoutMs) =>
+        channel.unary(method, request, {
+          timeoutMs,
+          ...(options.signal ? { signal: options.signal } : {}),
+        }),
+      );
+    return this.#leaderSearch?.call(options.repeat, send) ?? send();
   }
 }
 
