@@ -44,6 +44,7 @@ import {
   makeRoomToOpen,
   openFolder,
   quarantine,
+  readyPath,
   removeQuarantined,
   writeSnapshot,
 } from "./open-folder.js";
@@ -333,7 +334,7 @@ export class LevelBackend implements StateMedium {
     await this.#compaction?.catch(() => {});
     await this.#count.stop();
     await this.#folder.close();
-    await databases.rename(fresh, `${dir}.ready`);
+    await databases.rename(fresh, readyPath(dir));
     await finishSwap(this.#options);
     await removeQuarantined(this.#options);
     this.#folder = await openFolder(this.#options);

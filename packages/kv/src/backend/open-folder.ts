@@ -144,17 +144,22 @@ function quarantinePath(dir: string): string {
   return `${dir}.damaged`;
 }
 
+/** While this folder exists, `dir` itself may be missing. */
+export function readyPath(dir: string): string {
+  return `${dir}.ready`;
+}
+
 /**
  * Finishes an interrupted installation if `<dir>.ready` exists. That folder holds a complete
  * snapshot.
  */
 export async function finishSwap({ dir, databases }: OpenFolderOptions): Promise<void> {
   await databases.remove(`${dir}.new`);
-  if (!(await databases.exists(`${dir}.ready`))) return;
+  if (!(await databases.exists(readyPath(dir)))) return;
   // The order matters: the old database may be removed only after the name of the new one is on
   // disk.
   await databases.syncNames(dir);
   await databases.remove(dir);
-  await databases.rename(`${dir}.ready`, dir);
+  await databases.rename(readyPath(dir), dir);
   await databases.syncNames(dir);
 }

@@ -1,6 +1,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { MemberDisk } from "./member-disk.js";
 import { nodeMemberDisk } from "./node-member-disk.js";
@@ -56,7 +58,20 @@ describe("nodeMemberDisk().diskSpace()", () => {
     expect(totalBytes).toBeGreaterThanOrEqual(freeBytes);
   });
 
-  it.each(["", "member", "member/log"])(
+  it("succeeds at every step while a snapshot replaces the database", async () => {
+    const errors: unknown[] = [];
+    const onError = (error: unknown) => void errors.push(error);
+    const medium = await disk.openMedium({ clock: realClock(), onError });
+    const snapshot = await medium.openSnapshot();
+    const hooks = { inspect: async () => {}, beforeSwap: () => void snapshot.close() };
+    const installed = medium.installSnapshot(snapshot.chunks, hooks).then(() => true);
+    do await disk.diskSpace().catch(onError);
+    while (!(await Promise.race([installed, setImmediate(false)])));
+    await medium.close();
+    expect(errors).toEqual([]);
+  });
+
+  it.each(["", "member", "member/log", "member/store"])(
     "reports the folder as gone if /%s is missing",
     async (part) => {
       await rm(join(disk.root, part), { recursive: true });

@@ -24,7 +24,7 @@ import { FILE_BYTES_MAX } from "../backend/block-files.js";
 import { DiskBudget, type DiskMeasurement } from "../backend/disk-budget.js";
 import { LevelBackend } from "../backend/level-backend.js";
 import { levelDatabases, probeLock } from "../backend/level-databases.js";
-import { BUFFERED_BYTES_MAX } from "../backend/open-folder.js";
+import { BUFFERED_BYTES_MAX, readyPath } from "../backend/open-folder.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { DataDirError } from "./data-dir-error.js";
 import { saveReplacedState } from "./save-replaced-state.js";
@@ -63,7 +63,10 @@ export function nodeMemberDisk(root: string, givenWalDir?: string): MemberDisk {
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
     ...fileLogMethods(nodeLogFiles(logDir)),
-    diskSpace: () => measureDiskSpace(root, [identityFile, storeDir, logDir]),
+    diskSpace: () => {
+      const isSwapping = existsSync(readyPath(storeDir));
+      return measureDiskSpace(root, [identityFile, logDir, ...(isSwapping ? [] : [storeDir])]);
+    },
     saveReplaced: (state) => saveReplacedState(member, state),
   };
 }
