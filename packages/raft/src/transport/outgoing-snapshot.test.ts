@@ -17,11 +17,13 @@ it("sendImage() gives up on a peer that refuses every connection", async () => {
   };
   const options = { header: SnapshotHeader.create(), chunks: chunks(), clock, open };
   const errors: unknown[] = [];
-  const sent = sendSnapshot({ ...options, onBreak: () => {} }, new AbortController().signal);
+  let breaks = 0;
+  const sent = sendSnapshot({ ...options, onBreak: () => breaks++ }, new AbortController().signal);
   sent.catch((error: unknown) => errors.push(error));
   for (let ms = 0; ms <= GIVE_UP_MS + STEP_MS; ms += STEP_MS) {
     await new Promise(setImmediate);
     clock.advance(STEP_MS);
   }
   expect(errors.map(String)).toEqual([expect.stringContaining("has not received any part")]);
+  expect(breaks).toBe(1);
 });

@@ -23,7 +23,7 @@ interface OutgoingSnapshotOptions {
   readonly clock: Clock;
   /** Opens a stream. Throws if the peer can no longer be reached at all. */
   readonly open: (signal: AbortSignal) => SnapshotCall;
-  /** Called before each stream except the first. */
+  /** Called when a stream breaks. Not called for further attempts that the peer does not answer. */
   readonly onBreak: (error: unknown) => void;
 }
 
@@ -66,6 +66,7 @@ class OutgoingSnapshot {
   #confirmedBytes = 0;
   #readBytes = 0;
   #isRead = false;
+  #isBroken = false;
   /** The reason why the snapshot cannot be read. */
   #readFailure: { readonly error: unknown } | undefined;
   /** Wakes up the writer that waits for room. */
@@ -91,7 +92,8 @@ class OutgoingSnapshot {
         // Any other error is the peer's answer. Either it refuses the snapshot, or it has lost the
         // snapshot's first part.
         if (!(error instanceof RpcError) || error.code !== StatusCode.unavailable) throw error;
-        onBreak(error);
+        if (!this.#isBroken) onBreak(error);
+        this.#isBroken = true;
         await delay(clock, RETRY_MS, signal);
       }
     }
@@ -144,6 +146,7 @@ class OutgoingSnapshot {
       rest -= Math.min(rest, first.length);
     }
     this.#confirmedBytes = receivedBytes;
+    this.#isBroken = false;
     this.#wake();
     // Installing the snapshot has no time limit.
     this.#stallTimer?.cancel();
