@@ -1,8 +1,14 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { StatusCode } from "@sagong/rpc";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { DiskBudget } from "../backend/disk-budget.js";
+import { levelDatabases } from "../backend/level-databases.js";
 import { DeleteRangeRequest, type RequestOp, TxnRequest } from "../gen/rpc.js";
+import { runAll } from "../mvcc/steps.js";
 import { StateFixture, text } from "../testing/state-fixture.js";
-import { checkDeletionsFit, rangeDeletionsIn } from "./check-deletion.js";
+import { checkDeletionsFit, rangeDeletionsIn, writeIfDeletionsFit } from "./check-deletion.js";
 
 const deletion = (key: string, rangeEnd = ""): DeleteRangeRequest =>
   DeleteRangeRequest.create({ key: text(key), rangeEnd: text(rangeEnd) });
@@ -67,5 +73,34 @@ describe("checkDeletionsFit()", () => {
     const { check } = setUp();
     expect(check(deletion("a", "b"), deletion("a", "b"), deletion("a5", "b2"))).not.toThrow();
     expect(check(deletion("a5", "b6"), deletion("a", "b"))).toThrow("would delete too many keys");
+  });
+});
+
+describe("writeIfDeletionsFit() while a batch is being written", () => {
+  const BATCH_BYTES = 3_000_000;
+
+  /** The disk already holds the batch, which still counts as pending. */
+  async function deleteWith(freeBytes: number): Promise<string> {
+    const disk = { freeBytes, totalBytes: 16_000_000 };
+    const dir = await mkdtemp(join(tmpdir(), "sagong-deletion-"));
+    onTestFinished(() => rm(dir, { recursive: true }));
+    const space = new DiskBudget(async () => disk, levelDatabases.files(dir));
+    let pendingBytes = BATCH_BYTES;
+    const index = { heldBytes: () => 0, indexBytes: () => 0, onUpdate: () => {} };
+    space.attach({ ...index, pendingBytes: () => pendingBytes }, 0);
+    await space.measure();
+    const medium = { space, flush: async () => void (pendingBytes = 0) };
+    const heap = { limitBytes: 1e9, usedBytes: () => 0 };
+    const state = { store: setUp().fixture.store, heap, medium };
+    const deletions = [deletion("a", "b")];
+    return await runAll(writeIfDeletionsFit({ deletions }, state, async () => "deleted"));
+  }
+
+  it("accepts a deletion that fits beside the batch", async () => {
+    expect(await deleteWith(BATCH_BYTES)).toBe("deleted");
+  });
+
+  it("refuses a deletion if the disk is full", async () => {
+    await expect(deleteWith(0)).rejects.toThrow("no more than the member's disk can record");
   });
 });

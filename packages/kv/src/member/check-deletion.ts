@@ -14,7 +14,7 @@ import type { Steps, Wait } from "../mvcc/steps.js";
 interface CheckedState {
   readonly store: MvccStore;
   readonly heap: HeapUse;
-  readonly medium: { readonly space?: DiskBudget | undefined };
+  readonly medium: { readonly space?: DiskBudget | undefined; flush(): Promise<void> };
 }
 
 /** Whether no lease can have too many keys. Reads nothing from the disk. */
@@ -46,7 +46,7 @@ export function* writeIfDeletionsFit<T>(
   const all = store.index.totalsOf({ start: "", end: undefined });
   if (!space || space.isAmple(tombstoneBytesOf(all))) return write();
   const totals = yield* reads.read(() => totalsOf(deletions, store.index), lookUp);
-  return deleteIfDiskHasRoom(tombstoneBytesOf(totals), space, write);
+  return deleteIfDiskHasRoom(tombstoneBytesOf(totals), { space, medium }, write);
 }
 
 /** Returns the deletions of ranges in all branches of a transaction. */
@@ -108,10 +108,15 @@ function leasesIn(write: PutRequest | TxnRequest): bigint[] {
  */
 function deleteIfDiskHasRoom<T>(
   bytes: number,
-  space: DiskBudget,
+  { space, medium }: { readonly space: DiskBudget; readonly medium: CheckedState["medium"] },
   write: () => PromiseLike<T>,
 ): PromiseLike<T> {
-  return space.measure().then(() => {
+  return space.measure().then(async () => {
+    if (bytes > space.cureBytesMax) {
+      // Data that is being written counts twice: as pending, and as used space on the disk.
+      await medium.flush();
+      await space.measure();
+    }
     if (bytes <= space.cureBytesMax) return space.keepFor(bytes, write);
     throw new RpcError(
       StatusCode.invalidArgument,

@@ -68,7 +68,7 @@ interface KvRequestsParts extends ReadableState {
   readonly clock: Pick<Clock, "monotonicMs" | "schedule">;
   readonly maxTxnOps: number;
   readonly heap: HeapUse;
-  readonly medium: Pick<StateMedium, "space">;
+  readonly medium: Pick<StateMedium, "space" | "flush">;
   readonly header: HeaderFactory;
   readonly applier: Pick<Applier, "keys">;
   readonly log: ClientProposer;
