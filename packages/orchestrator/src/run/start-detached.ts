@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, copyFileSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { anySignal, type Clock, SAGONG_VERSION } from "@sagong/base";
+import { anySignal, type Clock, hasCode, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
@@ -77,8 +77,13 @@ export async function runInBackground(
 ): Promise<BackgroundCluster> {
   const log = join(dataDir, "log", "start.log");
   mkdirSync(join(dataDir, "log"), { recursive: true });
-  // A process that has crashed leaves its last message only there.
-  if (existsSync(log)) copyFileSync(log, join(dataDir, "log", "start-before.log"));
+  try {
+    // A process that has crashed leaves its last message only there.
+    copyFileSync(log, join(dataDir, "log", "start-before.log"));
+  } catch (error) {
+    // The first start has no log, and a full disk must not prevent a start.
+    if (!["ENOENT", "ENOSPC", "EDQUOT"].some((code) => hasCode(error, code))) throw error;
+  }
   const output = openSync(log, "w", 0o600);
   const [program, ...words] = io.program;
   // Either of these two variables would make the process end together with its parent.
