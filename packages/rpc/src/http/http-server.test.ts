@@ -304,4 +304,55 @@ describe.each(TRANSPORTS)("createHttpServer() with upgrades over %s", (transport
     for await (const part of socket) text += String(part);
     expect(text).toMatch(/connection: close\r\n.*\r\n\r\nno$/is);
   });
+
+  // A client may reuse its connection before Node has reported that the last response is sent.
+  it.each(["echo", "h2c"])("answers an upgrade to %s after the response before it", async (to) => {
+    const port = await serve((request, response) => {
+      setImmediate(() => response.end(Buffer.from(`<${request.url}>`)));
+    });
+    const socket = connectTcp({ host: "127.0.0.1", port });
+    const upgrade = `Connection: Upgrade, close\r\nUpgrade: ${to}`;
+    socket.write(
+      `GET /a HTTP/1.1\r\nHost: x\r\n\r\nGET /b HTTP/1.1\r\nHost: x\r\n${upgrade}\r\n\r\n`,
+    );
+    expect((await socket.toArray()).join("").match(/<.*?>/g)).toEqual(["</a>", "</b>"]);
+  });
+
+  it.each([
+    { after: "nothing", last: "" },
+    {
+      after: "an upgrade",
+      last: "GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n",
+    },
+  ])(
+    "aborts pipelined requests when their client leaves, with $after behind them",
+    async ({ last }) => {
+      const signals: AbortSignal[] = [];
+      const port = await serve((request) => void signals.push(request.signal));
+      const socket = connectTcp({ host: "127.0.0.1", port });
+      socket.write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".repeat(2) + last);
+      await vi.waitFor(() => expect(signals).toHaveLength(2));
+      socket.resetAndDestroy();
+      await vi.waitFor(() => expect(signals.map(({ aborted }) => aborted)).toEqual([true, true]));
+    },
+  );
+
+  it("refuses an upgrade whose body has not arrived, and survives a reset", async () => {
+    const signals: AbortSignal[] = [];
+    const port = await serve((request, response) => {
+      signals.push(request.signal);
+      if (request.url === "/refused") response.end(Buffer.from("no"));
+    });
+    const askFor = (path: string): Socket => {
+      const socket = connectTcp({ host: "127.0.0.1", port });
+      const headers = "Host: x\r\nConnection: Upgrade\r\nUpgrade: echo\r\nContent-Length: 5";
+      socket.write(`POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n`);
+      return socket;
+    };
+    expect((await askFor("/refused").toArray()).join("")).toMatch(/\r\n\r\nno$/);
+    const waiting = askFor("/unanswered");
+    await vi.waitFor(() => expect(signals).toHaveLength(2));
+    waiting.resetAndDestroy();
+    await vi.waitFor(() => expect(signals.map(({ aborted }) => aborted)).toEqual([true, true]));
+  });
 });

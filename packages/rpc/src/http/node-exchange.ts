@@ -41,19 +41,18 @@ export function adaptUpgrades(
   handler: HttpHandler,
   { clock }: { readonly clock: Clock },
 ): (request: IncomingMessage, socket: Duplex, head: Buffer) => void {
-  return (request, socket, head) => {
-    const connection = socket as Socket; // The connections of a node:http server are sockets.
+  return (request, connection, head) => {
     const response = new ServerResponse(request);
     response.shouldKeepAlive = false; // Node reads no second request from this connection.
-    response.assignSocket(connection);
+    response.assignSocket(connection as Socket); // A response uses only the methods of a stream.
     const drain = (): void => void response.emit("drain");
     connection.on("drain", drain);
-    const end = (): void => connection.destroySoon();
+    const end = (): void => void connection.end(() => connection.destroy());
     response.once("finish", end);
     const exchange = new NodeExchange(request, response, clock, () => {
       connection.off("drain", drain);
       response.off("finish", end);
-      response.detachSocket(connection);
+      response.detachSocket(connection as Socket); // See above.
       connection.once("close", () => response.emit("close"));
       if (head.length > 0) connection.unshift(head);
       return connection;

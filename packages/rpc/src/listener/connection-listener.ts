@@ -138,6 +138,7 @@ export class ConnectionListener {
       if (this.#isClosing) response.setHeader("connection", "close");
       this.#answers.set(request.socket, response);
       this.#unfinished.add(response);
+      if (!response.socket) closeWithSocket(response, request.socket);
       response.once("close", () => {
         this.#unfinished.delete(response);
         if (this.#isClosing) this.#closeIdle();
@@ -148,7 +149,9 @@ export class ConnectionListener {
     Object.assign(this.#http, { httpAllowHalfOpen: true });
     if (options.upgrade) {
       const { upgrade } = options;
-      this.#http.on("upgrade", (request, socket, head) => {
+      const begin = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+        if (socket.destroyed) return;
+        request.socket.setTimeout(0); // The end of the last response may have set the idle timeout.
         if (isHandledUpgrade(request)) {
           socket.allowHalfOpen = false;
           return upgrade(request, socket, head);
@@ -157,6 +160,16 @@ export class ConnectionListener {
         // parsed again, without its `upgrade` header.
         socket.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
         this.#http.emit("connection", socket);
+      };
+      this.#http.on("upgrade", (request, socket, head) => {
+        // Node 26 passes a new stream, without a listener for errors, if the request's body is late.
+        socket.on("error", () => socket.destroy());
+        // Node queues other requests behind the last response, but no upgrade. That response may
+        // own the socket for a moment even after the client has read it.
+        const last = this.#answers.get(request.socket);
+        if (last && this.#unfinished.has(last))
+          last.once("close", () => begin(request, socket, head));
+        else begin(request, socket, head);
       });
     }
     // The HTTP server never listens itself. Emit the event anyway, because the server only enforces
@@ -312,11 +325,13 @@ export class ConnectionListener {
   }
 
   #closeWhenIdle(socket: Socket): void {
-    const sent = socket.bytesWritten;
+    // Queued bytes are no progress. After a reset that it took for an end, Node's TLS queues forever.
+    const countSent = (): number => socket.bytesWritten - socket.writableLength;
+    const sent = countSent();
     const isAnswering = this.#answers.get(socket)?.headersSent ?? false;
     const timer = this.#clock.schedule(HALF_OPEN_MS[isAnswering ? "answering" : "asked"], () => {
       socket.off("close", cancel);
-      if (socket.bytesWritten === sent) socket.destroy();
+      if (countSent() === sent) socket.destroy();
       else this.#closeWhenIdle(socket);
     });
     const cancel = (): void => timer.cancel();
@@ -329,6 +344,15 @@ export class ConnectionListener {
     const peerIdentity = socket instanceof TLSSocket ? peerIdentityOf(socket) : undefined;
     this.#options.http2({ socket, first, peerIdentity, admit });
   }
+}
+
+/** Node may leave a response open that waits behind another one when their connection closes. */
+function closeWithSocket(response: ServerResponse, socket: Socket): void {
+  const close = (): void => void response.emit("close");
+  const forget = (): void => void socket.off("close", close);
+  // A client may send any number of requests ahead.
+  socket.setMaxListeners(0).once("close", close);
+  response.once("socket", forget).once("close", forget);
 }
 
 function defaultConnectionsMax(): number {

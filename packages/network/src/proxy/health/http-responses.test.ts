@@ -10,4 +10,12 @@ describe("startHttpServer()", () => {
     expect((await fetch(url)).status).toBe(200);
     expect((await fetch(url, { headers: { origin: "https://example.com" } })).status).toBe(403);
   });
+
+  it("refuses an invalid URL", async () => {
+    const server = await startHttpServer({ host: "127.0.0.1", port: 0 }, () => undefined);
+    onTestFinished(() => server.close());
+    const response = await fetch(`http://127.0.0.1:${server.port}//`);
+    expect(response.status).toBe(400);
+    expect(await response.text()).toBe('the request has "//", expected a path\n');
+  });
 });

@@ -4,6 +4,8 @@ import { isApiError } from "@sagong/api";
 import { errorText, websiteRefusal } from "@sagong/base";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 
+const BASE_URL = "http://proxy";
+
 export interface HttpResponse {
   readonly status?: number;
   readonly type: string;
@@ -29,7 +31,12 @@ export function startHttpServer(
       response.writeHead(405, { allow: "GET" }).end("method not allowed\n");
       return;
     }
-    const { pathname } = new URL(request.url ?? "/", "http://proxy");
+    const { url = "/" } = request;
+    if (!URL.canParse(url, BASE_URL)) {
+      response.writeHead(400).end(`the request has ${JSON.stringify(url)}, expected a path\n`);
+      return;
+    }
+    const { pathname } = new URL(url, BASE_URL);
     let found: HttpResponse | undefined;
     try {
       found = answer(pathname, request.headers.accept);

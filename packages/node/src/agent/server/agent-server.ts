@@ -140,6 +140,8 @@ export class AgentServer {
       });
     });
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+      // A broken connection is not an error of the server.
+      socket.on("error", () => socket.destroy());
       dependencies.access.refusalOf(request, true).then(
         (refusal) => {
           if (refusal) return refuse(socket, refusal.code, refusal.message);
