@@ -2,6 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Clock } from "@sagong/base";
+import { waitUntilClosed } from "@sagong/base/real";
 
 /** Time that one side has to read the remaining data after the other side has closed. */
 const LEAVE_LIMIT_MS = 10_000;
@@ -24,9 +25,7 @@ export async function pipeConnections(
 
 /** Forwards bytes in both directions, as fast as both sides read, until one side closes. */
 export async function joinConnections(client: Duplex, server: Duplex, clock: Clock): Promise<void> {
-  const closed = [client, server].map(
-    (side) => new Promise<void>((resolve) => void side.once("close", resolve)),
-  );
+  const closed = [client, server].map(waitUntilClosed);
   for (const side of [client, server]) {
     side.on("error", () => side.destroy()); // The error needs no handling, because `close` follows.
     if ("setNoDelay" in side && typeof side.setNoDelay === "function") side.setNoDelay(true);

@@ -25,7 +25,7 @@ export {
   removeTreeSync,
 } from "./remove-tree.js";
 export { readStream } from "./read-stream.js";
-export { waitForDrain } from "./wait-for-drain.js";
+export { waitForDrain, waitUntilClosed } from "./stream-waits.js";
 export { replaceFile, replaceFileDurably, replaceSharedFile } from "./platform/replace-file.js";
 export { renamePath, renamePathSync } from "./platform/rename-path.js";
 export { pollPipeEnd } from "./platform/poll-pipe-end.js";

@@ -1,6 +1,7 @@
 /** The server's side of a WebSocket handshake, for requests whose connection is already taken over. */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { waitUntilClosed } from "@sagong/base/real";
 import type { WebSocket } from "ws";
 
 export interface Handshake {
@@ -43,7 +44,7 @@ export async function completeHandshake(
   const { method, url } = request;
   const handshake = { method, url, headers } as unknown as IncomingMessage; // The fields that `ws` reads.
   return new Promise((resolve) => {
-    connection.once("close", () => resolve(undefined));
+    void waitUntilClosed(connection).then(() => resolve(undefined));
     server.handleUpgrade(handshake, connection, head, resolve);
   });
 }

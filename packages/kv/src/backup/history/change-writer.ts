@@ -2,9 +2,9 @@
  * Writes a backup's files of changes. A record is on disk when `append` resolves. The writer
  * continues the last file, and first cuts off an incomplete record that a crash may have left.
  */
-import { type FileHandle, open, rm } from "node:fs/promises";
+import { type FileHandle, open, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { syncFolder, writeAll } from "@sagong/base/real";
+import { syncFile, syncFolder, writeAll } from "@sagong/base/real";
 import { Event } from "../../gen/kv.js";
 import { BackupRecord } from "../../gen/store.js";
 import { changesName, listBackup } from "./backup-folder.js";
@@ -57,10 +57,9 @@ export class ChangeWriter {
         await rm(path); // A crash has left the file without its first record.
         continue;
       }
-      const handle = await open(path, "r+");
-      await handle.truncate(sizeBytes);
-      await handle.sync();
-      writer.#file = { handle, firstRevision, sizeBytes };
+      await truncate(path, sizeBytes);
+      await syncFile(path);
+      writer.#file = { handle: await open(path, "r+"), firstRevision, sizeBytes };
       return writer;
     }
     return writer;

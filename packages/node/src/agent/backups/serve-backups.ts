@@ -1,7 +1,7 @@
 /** Answers `POST /backups`. The caller has checked the right to `nodes/proxy`. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type Clock, errorText, limitJsonDepth } from "@sagong/base";
-import { readStream } from "@sagong/base/real";
+import { readStream, waitUntilClosed } from "@sagong/base/real";
 import type { BackupReply, BackupRequest } from "@sagong/client/agent";
 import type { VolumeBackups } from "./volume-backups.js";
 
@@ -19,7 +19,7 @@ export async function serveBackups(
 ): Promise<void> {
   const body = await readStream(request, REQUEST_MAX_BYTES);
   const gone = new AbortController();
-  response.once("close", () => gone.abort(new Error("the client is gone")));
+  void waitUntilClosed(response).then(() => gone.abort(new Error("the client is gone")));
   response.writeHead(200, { "content-type": "application/json" }).write(" ");
   const beat = (): void => {
     response.write(" ");

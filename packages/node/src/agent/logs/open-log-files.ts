@@ -22,14 +22,18 @@ const TRIES = 5;
 export async function openLogFiles(path: string): Promise<LogFile[]> {
   for (let tries = 1; ; tries++) {
     const files: LogFile[] = [];
-    for (const name of NAMES.toReversed()) {
-      const file = await openFile(path + name);
-      if (file) files.push(file);
+    try {
+      for (const name of NAMES.toReversed()) {
+        const file = await openFile(path + name);
+        if (file) files.push(file);
+      }
+      // If the log rotated while the files were being opened, a file may be missing or listed twice.
+      const isConsistent = files.at(-1)?.inode === (await inodeOf(path));
+      if (isConsistent || tries === TRIES) return files.splice(0);
+    } finally {
+      // Since Node 25, the garbage collection of an open file ends the process.
+      for (const { handle } of files) await handle.close();
     }
-    // If the log rotated while the files were being opened, a file may be missing or listed twice.
-    const isConsistent = files.at(-1)?.inode === (await inodeOf(path));
-    if (isConsistent || tries === TRIES) return files;
-    for (const { handle } of files) await handle.close();
   }
 }
 

@@ -1,7 +1,7 @@
 /** Sends the selected lines of a container's log. */
 import type { ServerResponse } from "node:http";
 import type { Clock } from "@sagong/base";
-import { waitForDrain } from "@sagong/base/real";
+import { waitForDrain, waitUntilClosed } from "@sagong/base/real";
 import { KEPT_LINES_HEADER } from "@sagong/client/agent";
 import type { LogQuery } from "../logs/log-query.js";
 import { readLog } from "../logs/log-reader.js";
@@ -13,7 +13,7 @@ export async function sendLog(
   { query, clock }: { readonly query: LogQuery; readonly clock: Clock },
 ): Promise<void> {
   const abort = new AbortController();
-  response.once("close", () => abort.abort(new Error("client gone")));
+  void waitUntilClosed(response).then(() => abort.abort(new Error("client gone")));
   if (log.isKept) response.setHeader(KEPT_LINES_HEADER, "true");
   response.writeHead(200, { "content-type": "text/plain; charset=utf-8" });
   response.flushHeaders();

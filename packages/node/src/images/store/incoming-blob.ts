@@ -46,9 +46,14 @@ export class IncomingBlob {
   static async open(path: string, options: IncomingOptions): Promise<IncomingBlob> {
     const { O_CREAT, O_RDWR } = constants;
     const blob = new IncomingBlob(path, await open(path, O_CREAT | O_RDWR, 0o600), options);
-    for await (const chunk of createReadStream(path)) {
-      blob.#hash.update(chunk as Uint8Array);
-      blob.#size += (chunk as Uint8Array).length;
+    try {
+      for await (const chunk of createReadStream(path)) {
+        blob.#hash.update(chunk as Uint8Array);
+        blob.#size += (chunk as Uint8Array).length;
+      }
+    } catch (error) {
+      await blob.#file.close();
+      throw error;
     }
     return blob;
   }

@@ -6,6 +6,7 @@ import type { Duplex, Readable, Writable } from "node:stream";
 import { ApiError } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type Clock, errorText } from "@sagong/base";
+import { waitUntilClosed } from "@sagong/base/real";
 import type { RemoteProcess, TerminalSize } from "../../runtime/model/container-streams.js";
 import { RuntimeError } from "../../runtime/runtime.js";
 
@@ -119,16 +120,13 @@ async function pipeOutput(from: Readable, to: Writable | undefined): Promise<voi
     from.resume();
     return;
   }
-  const done = new Promise<void>((resolve) => {
-    to.once("finish", resolve);
-    to.once("close", resolve);
-  });
+  const finished = new Promise((resolve) => void to.once("finish", resolve));
   from.pipe(to);
   // The client has disconnected. The process must not wait until somebody reads its output.
-  to.once("close", () => from.resume());
+  const closed = waitUntilClosed(to).then(() => from.unpipe(to).resume());
   from.once("close", () => to.end());
   from.on("error", () => to.end());
-  await done;
+  await Promise.race([finished, closed]);
 }
 
 /**

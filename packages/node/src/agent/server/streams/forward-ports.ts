@@ -7,6 +7,7 @@
  */
 import type { Duplex } from "node:stream";
 import { type Clock, errorText } from "@sagong/base";
+import { waitUntilClosed } from "@sagong/base/real";
 import {
   openChannels,
   SessionKeepalive,
@@ -136,7 +137,7 @@ async function forwardOverWebSocket(
   const socket = await acceptWebSocket(upgrade, protocol);
   const watch = new SessionKeepalive(dependencies.clock);
   watch.start({ ping: () => socket.ping(), close: () => socket.close() });
-  const disconnected = new Promise<void>((resolve) => void socket.once("close", () => resolve()));
+  const disconnected = waitUntilClosed(socket);
   // These clients cannot half-close. Close both directions when the pod closes.
   const connectFully = async (port: number): Promise<Duplex> => {
     const connection = await dependencies.connect(port);
@@ -202,7 +203,7 @@ async function forward(
     data.end();
   });
   // The client has reset the stream or disconnected.
-  data.once("close", () => socket.end(() => socket.destroy()));
+  void waitUntilClosed(data).then(() => socket.end(() => socket.destroy()));
   const sent = waitUntilWritten(data);
   data.pipe(socket);
   socket.pipe(data);
@@ -218,12 +219,5 @@ function waitUntilWritten(stream: Duplex): Promise<void> {
     if (stream.writableFinished || stream.closed) return resolve();
     stream.once("finish", resolve);
     stream.once("close", resolve);
-  });
-}
-
-function waitUntilClosed(stream: Duplex): Promise<void> {
-  return new Promise((resolve) => {
-    if (stream.closed) resolve();
-    else stream.once("close", () => resolve());
   });
 }

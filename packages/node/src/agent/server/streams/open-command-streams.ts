@@ -5,6 +5,7 @@
  */
 import type { Duplex } from "node:stream";
 import type { Clock } from "@sagong/base";
+import { waitUntilClosed } from "@sagong/base/real";
 import {
   COMMAND_STREAMS,
   isWanted,
@@ -126,7 +127,7 @@ async function openOverSpdy(
   });
   watch.start({ ping: () => connection.ping(), close: () => connection.close() });
   const timer = clock.schedule(OPEN_LIMIT_MS, () => carrier.destroy());
-  carrier.once("close", () => {
+  void waitUntilClosed(carrier).then(() => {
     watch.stop();
     gone.abort(new Error("client gone"));
     complete();

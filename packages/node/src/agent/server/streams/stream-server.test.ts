@@ -49,6 +49,7 @@ beforeEach(async () => {
     ],
   });
   server.on("upgrade", (asked: IncomingMessage, socket: Duplex, head: Buffer) => {
+    socket.on("error", () => socket.destroy());
     handled.push(streams.handle({ request: asked, socket, head }));
   });
   server.listen(0, "127.0.0.1");

@@ -12,6 +12,7 @@ import type { Duplex } from "node:stream";
 import { allContainers, MESSAGE_PARTS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
+import { waitUntilClosed } from "@sagong/base/real";
 import type { RequestedStreams } from "@sagong/client/streaming";
 import { findPod, type PodLookup, type PodRequest } from "../../find-pod.js";
 import type { ContainerState } from "../../runtime/model/container-state.js";
@@ -56,14 +57,12 @@ export class StreamServer {
 
   /**
    * Handles an upgrade request. Never rejects: a request that cannot be served gets an error
-   * response, or its connection is closed.
+   * response, or its connection is closed. The caller listens for the connection's errors.
    */
   async handle(upgrade: UpgradeRequest): Promise<void> {
     const { socket, request } = upgrade;
-    // A broken connection is not an error of the server.
-    socket.on("error", () => socket.destroy());
     this.#sockets.add(socket);
-    socket.once("close", () => this.#sockets.delete(socket));
+    void waitUntilClosed(socket).then(() => this.#sockets.delete(socket));
     try {
       await this.#route(upgrade);
     } catch (error) {
