@@ -130,8 +130,7 @@ export class ControlGroup {
     // subgroups.
     if (!existsSync(this.#path("cgroup.type"))) return;
     for (let moves = 0; moves < MOVES_MAX; moves++) {
-      // Processes outside of this process namespace are listed as 0.
-      const pids = [...this.#processes()].filter((pid) => pid !== 0);
+      const pids = this.#processes();
       if (pids.length === 0) return;
       const group = this.child(name);
       for (const pid of pids) group.add(pid);
@@ -165,7 +164,7 @@ export class ControlGroup {
 
   /** Id of any process in the group. Undefined if there is none. */
   get anyProcess(): number | undefined {
-    return [...this.#processes()].find((pid) => pid !== 0);
+    return this.#processes()[0];
   }
 
   /** Returns undefined if no limit has been enforced yet. */
@@ -219,9 +218,11 @@ export class ControlGroup {
     return left.length === 0;
   }
 
-  #processes(): ReadonlySet<number> {
+  #processes(): readonly number[] {
     const texts = this.folders.map((folder) => readOptional(join(folder, "cgroup.procs")));
-    return new Set(texts.flatMap((text) => text.split("\n").filter(Boolean).map(Number)));
+    const pids = new Set(texts.flatMap((text) => text.split("\n").map(Number)));
+    // Processes outside of this process namespace are listed as 0. A signal to 0 would hit the agent.
+    return [...pids].filter((pid) => pid !== 0);
   }
 
   #write(file: string, text: string): void {
