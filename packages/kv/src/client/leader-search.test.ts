@@ -80,24 +80,27 @@ function mockMembers(group: { leader: bigint; term: number; paused?: bigint }) {
   return { puts, watches, channels };
 }
 
-it("a client that prefers the leader writes to it, and switches to the next leader", async () => {
-  const group = { leader: 3n, term: 2 };
-  const { puts, channels } = mockMembers(group);
-  const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
-  const put = () => client.put({ key: encodeUtf8("a") });
-  await put();
-  expect(puts).toEqual([1, 0, 0]);
-  await vi.waitFor(async () => {
+it.each([3, 1])(
+  "a client writes to the leader of term 2, and then to that of term %i",
+  async (term) => {
+    const group = { leader: 3n, term: 2 };
+    const { puts, channels } = mockMembers(group);
+    const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
+    const put = () => client.put({ key: encodeUtf8("a") });
     await put();
-    expect(puts[2]).toBeGreaterThan(0);
-  });
-  Object.assign(group, { leader: 2n, term: 3 });
-  await vi.waitFor(async () => {
-    await put();
-    expect(puts[1]).toBeGreaterThan(0);
-  });
-  await client.close();
-});
+    expect(puts).toEqual([1, 0, 0]);
+    await vi.waitFor(async () => {
+      await put();
+      expect(puts[2]).toBeGreaterThan(0);
+    });
+    Object.assign(group, { leader: 2n, term });
+    await vi.waitFor(async () => {
+      await put();
+      expect(puts[1]).toBeGreaterThan(0);
+    });
+    await client.close();
+  },
+);
 
 it("the client's watches also move to the new leader, and resume where they stopped", async () => {
   const { watches, channels } = mockMembers({ leader: 3n, term: 2 });

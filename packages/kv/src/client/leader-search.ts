@@ -42,7 +42,8 @@ export class LeaderSearch {
       const response = await (repeat === "always" ? this.#read(send) : send());
       this.#isSilent = false;
       const term = response.header?.raftTerm ?? 0;
-      if (term > this.#term && this.#clock.monotonicMs() >= this.#notBeforeMs) {
+      // A restore lowers the term.
+      if (term > 0 && term !== this.#term && this.#clock.monotonicMs() >= this.#notBeforeMs) {
         void this.#search(term);
       }
       return response;
