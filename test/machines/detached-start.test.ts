@@ -69,6 +69,16 @@ it("a detached start that fails says why, and leaves no process", async () => {
   });
 });
 
+it("a detached start keeps the output of earlier runs", async () => {
+  const logs = `${folder}/.sagong/log`;
+  await sagong(...START);
+  await sagong("stop");
+  writeFileSync(`${logs}/start-before.log`, "first run\n");
+  writeFileSync(`${logs}/start.log`, "second run\n");
+  await sagong(...START);
+  expect(readFileSync(`${logs}/start-before.log`, "utf8")).toBe("first run\nsecond run\n");
+});
+
 it("a backup restores a lost folder as a new cluster, whose pods can resolve services", async () => {
   await sagong(...START);
   await sagong("create", "configmap", "kept");

@@ -5,7 +5,15 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, copyFileSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { anySignal, type Clock, hasCode, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
@@ -32,6 +40,8 @@ export interface BackgroundCluster {
 }
 
 const LOG_POLL_MS = 200;
+/** Above this size, the output of earlier runs is dropped. */
+const KEPT_BYTES_MAX = 1024 * 1024;
 
 /** Whether a cluster runs in the folder, or is starting there. */
 export function isRunning(dataDir: string): boolean {
@@ -77,13 +87,7 @@ export async function runInBackground(
 ): Promise<BackgroundCluster> {
   const log = join(dataDir, "log", "start.log");
   mkdirSync(join(dataDir, "log"), { recursive: true });
-  try {
-    // A process that has crashed leaves its last message only there.
-    copyFileSync(log, join(dataDir, "log", "start-before.log"));
-  } catch (error) {
-    // The first start has no log, and a full disk must not prevent a start.
-    if (!["ENOENT", "ENOSPC", "EDQUOT"].some((code) => hasCode(error, code))) throw error;
-  }
+  keepEarlierOutput(log, join(dataDir, "log", "start-before.log"));
   const output = openSync(log, "w", 0o600);
   const [program, ...words] = io.program;
   // Either of these two variables would make the process end together with its parent.
@@ -113,6 +117,20 @@ export async function runInBackground(
     stopRelay();
     child.off("exit", end).off("error", end);
     child.unref();
+  }
+}
+
+/**
+ * A process that has crashed leaves its last message only in `log`. The text is appended, because
+ * several commands may notice the crash and start the cluster at the same time.
+ */
+function keepEarlierOutput(log: string, kept: string): void {
+  try {
+    const isFull = (statSync(kept, { throwIfNoEntry: false })?.size ?? 0) > KEPT_BYTES_MAX;
+    writeFileSync(kept, readFileSync(log), { flag: isFull ? "w" : "a", mode: 0o600 });
+  } catch (error) {
+    // The first start has no log, and a full disk must not prevent a start.
+    if (!["ENOENT", "ENOSPC", "EDQUOT"].some((code) => hasCode(error, code))) throw error;
   }
 }
 
