@@ -11,6 +11,7 @@ export const MESSAGE_PARTS = {
   imageOwner: "Only pods of the namespace",
   imagePlatform: "is made for",
   listensOn: ", which listens on",
+  logsAreGone: "has ended, and its logs no longer exist",
   needsRegistry: "without a registry",
   noAnswer: "does not answer",
   noImageSource: "No node can provide",

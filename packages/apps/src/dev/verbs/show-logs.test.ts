@@ -1,0 +1,40 @@
+import { badRequest, MESSAGE_PARTS } from "@sagong/api";
+import { expect, it } from "vitest";
+import type { RunningProject } from "./project-pods.js";
+import { showLogs } from "./show-logs.js";
+
+const POD = {
+  metadata: { namespace: "shop", name: "migrate-1", uid: "1" },
+  spec: { containers: [{ name: "migrate" }] },
+  status: {
+    containerStatuses: [
+      {
+        name: "migrate",
+        containerID: "a",
+        restartCount: 0,
+        state: { terminated: { exitCode: 0 } },
+      },
+    ],
+  },
+};
+
+it.each([
+  { refusal: `container "migrate" ${MESSAGE_PARTS.logsAreGone}`, word: "Warning", exitCode: 0 },
+  { refusal: "the node does not answer", word: "error", exitCode: 1 },
+])("showLogs() ends with $exitCode after: $refusal", async ({ refusal, word, exitCode }) => {
+  let said = "";
+  const session = {
+    namespace: "shop",
+    signal: new AbortController().signal,
+    io: { env: {}, err: (text: string) => void (said += text) },
+    calls: {
+      list: async () => ({ items: [POD], metadata: {} }),
+      stream: () => Promise.reject(badRequest(refusal)),
+    },
+  };
+  const apps = [{ service: "migrate", namespace: "shop", hasPod: () => true }];
+  const project = { session, apps, label: "shop", isDeployed: true } as unknown as RunningProject;
+  const options = { follow: false, timestamps: false, logPrefix: true, color: false };
+  expect(await showLogs(project, [], options)).toBe(exitCode);
+  expect(said).toBe(`${word}: ${refusal}\n`);
+});
