@@ -163,7 +163,7 @@ export class ConnectionListener {
       };
       this.#http.on("upgrade", (request, socket, head) => {
         // Node 26 passes a new stream, without a listener for errors, if the request's body is late.
-        socket.on("error", () => socket.destroy());
+        if (socket !== request.socket) socket.on("error", () => socket.destroy());
         // Node queues other requests behind the last response, but no upgrade. That response may
         // own the socket for a moment even after the client has read it.
         const last = this.#answers.get(request.socket);

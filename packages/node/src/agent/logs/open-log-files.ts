@@ -29,7 +29,7 @@ export async function openLogFiles(path: string): Promise<LogFile[]> {
       }
       // If the log rotated while the files were being opened, a file may be missing or listed twice.
       const isConsistent = files.at(-1)?.inode === (await inodeOf(path));
-      if (isConsistent || tries === TRIES) return files.splice(0);
+      if (isConsistent || tries === TRIES) return files.splice(0); // Only these stay open.
     } finally {
       // Since Node 25, the garbage collection of an open file ends the process.
       for (const { handle } of files) await handle.close();
