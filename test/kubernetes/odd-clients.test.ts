@@ -10,9 +10,10 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 import { randomBelow, seededRandom } from "@sagong/base";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
+import { pick } from "../support/pick.js";
 import { TEST_SEED } from "../support/test-seed.js";
 import { run } from "../support/tools.js";
-import { drawOddRequest, pickOne } from "./support/odd-requests.js";
+import { drawOddRequest } from "./support/odd-requests.js";
 
 const ROUNDS = 20;
 const ODD_CLIENTS = 24;
@@ -156,8 +157,8 @@ it("no port lets an odd request end the process", async () => {
   const clients = Array.from({ length: ODD_CLIENTS }, async (_none, client) => {
     const random = seededRandom(TEST_SEED * ODD_CLIENTS + client);
     for (let count = 0; count < CONNECTIONS_OF_ODD_CLIENT; count++) {
-      const socket = connect(pickOne(random, targets), "127.0.0.1").on("error", () => {});
-      const tls = pickOne(random, [admin, admin, {}, undefined]);
+      const socket = connect(pick(random, targets), "127.0.0.1").on("error", () => {});
+      const tls = pick(random, [admin, admin, {}, undefined]);
       const stream = tls ? connectTls({ socket, rejectUnauthorized: false, ...tls }) : socket;
       stream.on("error", () => {}); // Many ports speak another protocol.
       // The DNS server waits for more bytes, and never answers a TLS handshake.
@@ -166,9 +167,9 @@ it("no port lets an odd request end the process", async () => {
       if (randomBelow(random, 3) > 0) stream.resume();
       const parts = drawOddRequest(random);
       if (randomBelow(random, 3) === 0) parts.push(...drawOddRequest(random));
-      for (const part of pickOne(random, [parts, [parts.join("")]])) {
+      for (const part of pick(random, [parts, [parts.join("")]])) {
         stream.write(part, "latin1");
-        await sleep(pickOne(random, [0, 1, 10, 40]));
+        await sleep(pick(random, [0, 1, 10, 40]));
       }
       if (randomBelow(random, 2) === 0) socket.resetAndDestroy();
       stream.destroy();

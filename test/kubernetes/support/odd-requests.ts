@@ -1,5 +1,6 @@
 /** Draws HTTP/1 requests whose parts do not fit together. Some paths name the pod `talker`. */
-import { type Random, randomBelow } from "@sagong/base";
+import type { Random } from "@sagong/base";
+import { pick } from "../../support/pick.js";
 
 const POD = "/api/v1/namespaces/default/pods/talker";
 const AGENT_PATHS = [
@@ -33,16 +34,12 @@ const BODIES = [
   { header: "Transfer-Encoding: chunked\r\n", text: "zz\r\n" },
 ];
 
-export function pickOne<T>(random: Random, choices: readonly T[]): T {
-  return choices[randomBelow(random, choices.length)] as T; // The index is within the list.
-}
-
 /** Returns the head, the body and the bytes after it, one character for each byte. */
 export function drawOddRequest(random: Random): string[] {
-  const pick = <T>(choices: readonly T[]): T => pickOne(random, choices);
-  const line = `${pick(METHODS)} ${pick(pick(PATHS))} HTTP/${pick(["1.1", "1.1", "1.0"])}`;
-  const body = pick(BODIES);
-  const headers = [pick(["", "", ...UPGRADES]), pick(["", "", "Expect: 100-continue\r\n"])];
+  const draw = <T>(choices: readonly T[]): T => pick(random, choices);
+  const line = `${draw(METHODS)} ${draw(draw(PATHS))} HTTP/${draw(["1.1", "1.1", "1.0"])}`;
+  const body = draw(BODIES);
+  const headers = [draw(["", "", ...UPGRADES]), draw(["", "", "Expect: 100-continue\r\n"])];
   const head = `${line}\r\nHost: localhost\r\n${headers.join("")}${body.header}\r\n`;
-  return [head, body.text, pick(["", "", "", "\x81\x05junk\xff\xff"])];
+  return [head, body.text, draw(["", "", "", "\x81\x05junk\xff\xff"])];
 }

@@ -6,7 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { bytesNeededToResume, randomBelow } from "@sagong/base";
 import { MIB } from "./loop-disk.js";
 import { type Activity, BEGIN_PHASE, isMerging, type Scene } from "./phases.js";
-import { pick, type Plan } from "./plan.js";
+import { pick } from "../../support/pick.js";
+import type { Plan } from "./plan.js";
 import { isNoSpace } from "./writer.js";
 
 export interface Trial extends Scene {

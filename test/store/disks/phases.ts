@@ -13,7 +13,8 @@ import type { StoreProcess } from "../../support/store-process.js";
 import { findRelease } from "../../support/tools.js";
 import type { LoadedStore } from "./loaded-store.js";
 import { execute, type LoopDisk, MIB } from "./loop-disk.js";
-import { type Phase, pick, type Plan } from "./plan.js";
+import { pick } from "../../support/pick.js";
+import type { Phase, Plan } from "./plan.js";
 
 export interface Scene {
   readonly plan: Plan;

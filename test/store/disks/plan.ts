@@ -1,5 +1,6 @@
 /** Derives a trial from its seed. Consecutive seeds cover each aim on each file system. */
-import { type Random, randomBelow, seededRandom } from "@sagong/base";
+import { type Random, seededRandom } from "@sagong/base";
+import { pick } from "../../support/pick.js";
 import { type FileSystem, MIB } from "./loop-disk.js";
 import type { LoadShape } from "./writer.js";
 
@@ -41,8 +42,4 @@ export function planTrial(kind: "fill" | "power cut", seed: number): Plan {
   const diskBytes = fileSystem === "xfs" ? XFS_BYTES_MIN : ext4Bytes;
   const leftBytes = MIB * pick(random, [0, 1, 4, 16]);
   return { seed, fault, aim, fileSystem, diskBytes, shape, leftBytes, random };
-}
-
-export function pick<T>(random: Random, choices: readonly [T, ...T[]]): T {
-  return choices[randomBelow(random, choices.length)] ?? choices[0];
 }

@@ -1,13 +1,8 @@
 /** Random choice of the members that a fault strikes. */
 import { type Random, randomBelow } from "@sagong/base";
+import { pick } from "../../../support/pick.js";
 import type { ChaosMember } from "../member.js";
 import type { FaultContext } from "./fault.js";
-
-export function pick<T>(random: Random, items: readonly T[]): T {
-  const item = items[randomBelow(random, items.length)];
-  if (item === undefined) throw new Error("nothing to pick from");
-  return item;
-}
 
 /** Returns the items in random order (Fisher and Yates). */
 export function shuffle<T>(random: Random, items: readonly T[]): T[] {

@@ -1,7 +1,8 @@
 /** Processes that die, are paused, or run very slowly. */
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
-import { pickMajority, pickFollower, pickMember, pick, shuffle } from "./choices.js";
+import { pick } from "../../../support/pick.js";
+import { pickMajority, pickFollower, pickMember, shuffle } from "./choices.js";
 import type { ChaosFault, FaultContext } from "./fault.js";
 
 /** More than twice the usual election timeout, so that a paused leader has been replaced. */

@@ -1,7 +1,8 @@
 /** Operations on a running cluster: restarts and changed flags. */
 import { errorText } from "@sagong/base";
 import type { Flags } from "../../../support/store-process.js";
-import { pick, shuffle } from "./choices.js";
+import { pick } from "../../../support/pick.js";
+import { shuffle } from "./choices.js";
 import type { ChaosFault, FaultContext } from "./fault.js";
 
 /** Flags that may differ between the members of a cluster. */
