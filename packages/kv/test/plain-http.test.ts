@@ -1,11 +1,11 @@
 /** Tests the client port without gRPC, as monitoring, curl and tools without proto files use it. */
 import { once } from "node:events";
-import { request } from "node:http";
+import { Agent, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { encodeUtf8 } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { FileDescriptorProto, ServerReflectionService } from "@sagong/rpc";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { KvService, PutRequest } from "../src/gen/rpc.js";
 import {
   clusterConfigs,
@@ -98,6 +98,23 @@ describe("the client port", () => {
     const sent = request(url, { method: "POST", headers, agent: false }).end('{"key":"YQ=="}');
     const [response] = await once(sent, "response");
     expect(await json(response)).toMatchObject({ header: { revision: expect.any(String) } });
+  });
+
+  it("gains no listeners from a client that makes this offer with each request", async () => {
+    const warn = vi.spyOn(process, "emitWarning");
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    onTestFinished(() => {
+      warn.mockRestore();
+      agent.destroy();
+    });
+    const headers = { connection: "Upgrade", upgrade: "h2c" };
+    for (let count = 0; count < 30; count++) {
+      const sent = request(`${firstMember().store.clientUrls[0]}/version`, { headers, agent });
+      const [response] = await once(sent.end(), "response");
+      expect(await json(response)).toHaveProperty("etcdserver");
+      expect(sent.reusedSocket).toBe(count > 0);
+    }
+    expect(warn.mock.calls.map(String)).toEqual([]);
   });
 
   it("serves memory and Raft status at /debug/vars", async () => {
