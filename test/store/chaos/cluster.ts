@@ -22,13 +22,14 @@ const STATUS_TIMEOUT_MS = 1_000;
  */
 const LEADER_LIMIT_MS = 3_000;
 
-export interface ChaosClusterOptions {
+export interface ChaosClusterOptions extends Pick<
+  ChaosMemberOptions,
+  "onStart" | "onEnd" | "onDamage"
+> {
   readonly count: number;
   readonly folder: string;
   /** Undefined for fast links and disks. */
   readonly conditions: Conditions | undefined;
-  readonly onStart: ChaosMemberOptions["onStart"];
-  readonly onEnd: ChaosMemberOptions["onEnd"];
 }
 
 export interface MemberView {
@@ -56,7 +57,7 @@ export class ChaosCluster {
   readonly #status = new Map<ChaosMember, Channel>();
   #lastLeader: ChaosMember;
 
-  constructor({ count, folder, conditions, onStart, onEnd }: ChaosClusterOptions) {
+  constructor({ count, folder, conditions, ...listeners }: ChaosClusterOptions) {
     const names = Array.from({ length: count }, (_, i) => `m${i + 1}`);
     const network = new ChaosNetwork(names, conditions && { ...conditions, folder });
     const initialCluster = names
@@ -77,7 +78,7 @@ export class ChaosCluster {
       };
       const memory = MemoryGroup.make(`${basename(folder)}-${name}`);
       const machine = { network, folder, library, memory, diskSpeed: conditions };
-      return new ChaosMember({ name, flags, onStart, onEnd, ...machine });
+      return new ChaosMember({ name, flags, ...listeners, ...machine });
     });
     const [first] = this.members;
     if (!first) throw new Error("Cannot run a cluster of no members");

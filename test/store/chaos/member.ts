@@ -8,6 +8,8 @@
  * M2 a process that ended because of a trouble that is healed by now is restarted, as a supervisor
  * would do. If the trouble still exists, the process stays down until a fault or the heal starts
  * it.
+ * M3 only a disk that has lied since the last repair excuses a damaged database. The member repairs
+ * itself, so no client would notice a missing sync.
  */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -57,6 +59,8 @@ const FILL_ATTEMPTS_MAX = 20;
  * already be too small.
  */
 const LIMIT_ATTEMPTS_MAX = 20;
+const DAMAGE = /the database is damaged.*/;
+const REPAIR = "was restored from another member";
 
 export interface ChaosMemberOptions {
   readonly name: string;
@@ -72,6 +76,8 @@ export interface ChaosMemberOptions {
   readonly onStart: (member: ChaosMember) => void;
   /** `why` is the reason that excuses the process's exit, or undefined if there is none. */
   readonly onEnd: (member: ChaosMember, how: number | string, why: string | undefined) => void;
+  /** Called with the member's report of damage that nothing excuses (M3). */
+  readonly onDamage: (member: ChaosMember, report: string) => void;
 }
 
 /** A process, from its start until its exit has been classified as expected or unexpected. */
@@ -106,6 +112,7 @@ export class ChaosMember {
   #isPaused = false;
   #isWiped = false;
   #isClosing = false;
+  #liesBeforeRepair = 0;
 
   constructor(options: ChaosMemberOptions) {
     const { name, network, folder, flags } = options;
@@ -167,6 +174,7 @@ export class ChaosMember {
       ],
       onOutput: (chunk) => {
         this.#log.write(chunk);
+        this.#checkDamage(chunk.toString());
         // Searches the whole output, because a line may arrive in two parts.
         running.isReady ||= LISTENING.test(process.output);
       },
@@ -325,6 +333,14 @@ export class ChaosMember {
   resume(): void {
     this.#running?.process.signal("SIGCONT");
     this.#isPaused = false;
+  }
+
+  #checkDamage(output: string): void {
+    const report = DAMAGE.exec(output)?.[0];
+    if (report && this.surroundings.count("lies") === this.#liesBeforeRepair) {
+      this.#options.onDamage(this, report);
+    }
+    if (output.includes(REPAIR)) this.#liesBeforeRepair = this.surroundings.count("lies");
   }
 
   get #ballast(): string {

@@ -132,6 +132,10 @@ class ChaosRun {
         log.add({ kind: "process", who: member.name, text, phase: "end" });
         if (why === undefined) this.#onUnexpectedExit(member, how);
       },
+      onDamage: ({ name }, report) => {
+        const text = `the disk of ${name} has not lied, but ${report}`;
+        log.recordViolation({ guarantee: "rebuilt-as-served", text });
+      },
     });
   }
 

@@ -369,43 +369,36 @@ int ftruncate(int fd, off_t length) { return ftruncate64(fd, length); }
 
 /* ---- syncs ---- */
 
-/* 1: the call was answered here. */
-static int sync_is_faulty(int fd, int *result) {
-  struct open_file *file = tracked(fd);
+/* A sync covers the whole file, even through a descriptor that is open for reading only. */
+static int sync_file(int fd, int (*real_sync)(int)) {
   struct stat status;
-  int is_folder = !file && fstat(fd, &status) == 0 && S_ISDIR(status.st_mode);
-  if (!file && !is_folder) return 0;
+  if (fstat(fd, &status) < 0) return real_sync(fd);
+  int is_file = S_ISREG(status.st_mode) && status.st_dev == root_device;
+  if (!is_file && !S_ISDIR(status.st_mode)) return real_sync(fd);
   count(&control->syncs);
   wait_for_sync();
-  *result = -1;
-  if (fails(&control->sync_errno)) return 1;
-  *result = 0;
-  if (!control->is_lying) return 0;
-  count(&control->lies);
-  return 1;
+  if (fails(&control->sync_errno)) return -1;
+  if (control->is_lying) {
+    count(&control->lies);
+    return 0;
+  }
+  /* No write may happen in the meantime, because it would wrongly count as durable. */
+  pthread_mutex_lock(&lock);
+  int result = real_sync(fd);
+  struct open_file file = {.inode = status.st_ino};
+  if (result == 0 && is_file) put_durable(FILE_DURABLE, &file, 0, 0);
+  pthread_mutex_unlock(&lock);
+  return result;
 }
 
 int fsync(int fd) {
   FIND(fsync);
-  int result;
-  if (sync_is_faulty(fd, &result)) return result;
-  /* No write may happen in the meantime, because it would wrongly count as durable. */
-  pthread_mutex_lock(&lock);
-  result = REAL(fsync)(fd);
-  if (result == 0 && tracked(fd)) put_durable(FILE_DURABLE, tracked(fd), 0, 0);
-  pthread_mutex_unlock(&lock);
-  return result;
+  return sync_file(fd, REAL(fsync));
 }
 
 int fdatasync(int fd) {
   FIND(fdatasync);
-  int result;
-  if (sync_is_faulty(fd, &result)) return result;
-  pthread_mutex_lock(&lock);
-  result = REAL(fdatasync)(fd);
-  if (result == 0 && tracked(fd)) put_durable(FILE_DURABLE, tracked(fd), 0, 0);
-  pthread_mutex_unlock(&lock);
-  return result;
+  return sync_file(fd, REAL(fdatasync));
 }
 
 /* ---- stdio (S3) ---- */

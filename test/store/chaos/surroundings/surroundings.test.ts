@@ -42,6 +42,8 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
       fs.writeFileSync(root + "/lost", "lost");
       fs.writeFileSync(root + "/kept", "kept");
       const kept = fs.openSync(root + "/kept", "r+"); fs.fdatasyncSync(kept);
+      fs.writeSync(fs.openSync(root + "/read", "w"), "synced by a reader");
+      fs.fsyncSync(fs.openSync(root + "/read", "r"));
       const { O_WRONLY, O_CREAT, O_DSYNC } = fs.constants;
       const log = fs.openSync(root + "/log", O_WRONLY | O_CREAT | O_DSYNC);
       fs.writevSync(log, [Buffer.from("in "), Buffer.from("parts")], 0);
@@ -109,11 +111,12 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
       console.log([
         codeOf(() => fs.writevSync(log, [Buffer.from("x")], 0)),
         codeOf(() => fs.fsyncSync(log)),
+        codeOf(() => fs.fsyncSync(fs.openSync(root + "/log", "r"))),
         codeOf(() => fs.writeFileSync(root + "/plain", "x")),
       ].join());
     `);
     surroundings.heal();
-    expect(codes).toBe("EIO,EIO,none");
+    expect(codes).toBe("EIO,EIO,EIO,none");
   });
 
   it("delays syncs on request", async () => {
