@@ -166,6 +166,25 @@ describe("a member whose database was damaged while it was down", () => {
     await put(members[1] ?? third, 61);
     expect(await countAt(members[1] ?? third, false)).toBe(62);
   }, 60_000);
+
+  it("does not wait for another damaged member", async () => {
+    const limits = { snapshotCount: 20, snapshotCatchUpEntries: 5 };
+    const configs = await clusterConfigs(dir.path, 3, limits);
+    await start(configs);
+    for (let i = 0; i < 20; i++) for (const member of members) await put(member, i);
+    await Promise.all(members.map(stopMember));
+    const [intact, ...damaged] = configs;
+    if (!intact) throw new Error("no members");
+    await Promise.all(damaged.map(damageDatabase));
+    await start(damaged);
+    await eventually(
+      () => log.filter(({ message }) => message.includes("no other member can")).length === 2,
+      "both have asked all peers",
+    );
+    members.push(await startMember(intact, { logger }));
+    await areAlike();
+    for (const member of members) expect(await countAt(member, true)).toBe(20);
+  }, 60_000);
 });
 
 /**

@@ -87,6 +87,8 @@ export function createPeerStateService(state: PeerState): ServiceImplementation 
       return await state.servedAt(comparisonId);
     },
     image: async function* ({ index }) {
+      // A damaged member applies nothing, so it must refuse before it waits.
+      checkNotDamaged();
       await applied.waitFor(index);
       checkNotDamaged();
       const snapshot = await machine.openSnapshot();

@@ -41,6 +41,7 @@ export class Repair {
   readonly #abortController = new AbortController();
   readonly #tasks: TaskGroup;
   #isRunning = false;
+  #transfers = 0;
 
   constructor(options: RepairOptions) {
     this.#options = options;
@@ -96,9 +97,9 @@ export class Repair {
     const isKnown = declarations.damaged.includes(memberId);
     const told = isKnown ? undefined : this.#report({ damaged: [memberId], repaired: [] });
     await this.#transferLeadership();
+    this.#tasks.run("hand over leadership", () => this.#keepTransferringLeadership());
     await this.#saveState();
     for (let attempt = 0; refillable.isHeld && !signal.aborted; attempt++) {
-      await this.#transferLeadership();
       if (await this.#installPeerSnapshot(attempt % TELL_EVERY === 0)) break;
       await this.#pause();
     }
@@ -183,15 +184,26 @@ export class Repair {
     }
   }
 
+  /** The member can become the leader at any time, also during the long transfer of a snapshot. */
+  async #keepTransferringLeadership(): Promise<void> {
+    for (;;) {
+      await this.#pause();
+      if (!this.#options.refillable.isHeld || this.#abortController.signal.aborted) return;
+      await this.#transferLeadership();
+    }
+  }
+
   /**
    * Transfers leadership. The member with the longest log may have to lead for a moment, so that
-   * the others receive the log.
+   * the others receive the log. The peers take turns, because a damaged one hands it back.
    */
   async #transferLeadership(): Promise<void> {
     const { raft, membership, memberId, logger } = this.#options;
-    for (const { id, isLearner } of membership.list()) {
+    const peers = membership.list().filter(({ id, isLearner }) => id !== memberId && !isLearner);
+    const first = this.#transfers % peers.length;
+    for (const { id } of [...peers.slice(first), ...peers.slice(0, first)]) {
       if (raft.status().role !== "leader") return;
-      if (id === memberId || isLearner) continue;
+      this.#transfers++;
       await raft.transferLeadership(id).catch((error: unknown) => {
         logger.info("leadership not handed over", { to: idText(id), error: errorText(error) });
       });
