@@ -48,6 +48,22 @@ describe("publishAttributes()", () => {
     expect(tries).toBe(3);
   });
 
+  it("ends if a snapshot brings the attributes, and the proposal gets no answer", async () => {
+    const clock = new VirtualClock();
+    const membership = new Membership(identity, new MemoryBackend());
+    const published = publishAttributes({
+      membership,
+      attributes,
+      clock,
+      logger: silentLogger,
+      signal: new AbortController().signal,
+      propose: () => new Promise(() => {}),
+    });
+    membership.apply(attributes);
+    clock.advance(500);
+    await expect(published).resolves.toBeUndefined();
+  });
+
   it("ends when the member closes", async () => {
     const closing = new AbortController();
     const published = publishAttributes({
