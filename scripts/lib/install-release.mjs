@@ -1,25 +1,23 @@
 // @ts-check
 /**
  * Builds the released versions from the repository's history, as the same packages that users have
- * installed. Upgrade tests run them beside the current version. Each package uses the clone's
- * dependencies, because they are the same as the release's.
+ * installed. Upgrade tests run them beside the current version. Each package is bundled with the
+ * libraries of its own lock file. Only the native modules come from the clone.
  */
 import { execFileSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   realpathSync,
   renameSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { install, root } from "./prepare.mjs";
+import { root } from "./prepare.mjs";
 
 /** The commits of the releases. test/support/tools.ts has the same list. */
 export const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a"];
@@ -41,7 +39,6 @@ async function installCommit(tools, commit) {
     );
     return;
   }
-  install(); // The bundler is a dependency.
   console.log(`Building the release ${commit} …`);
   mkdirSync(join(tools, "released"), { recursive: true });
   const sources = mkdtempSync(join(realpathSync(tools), "release-"));
@@ -66,19 +63,15 @@ function hasCommit(commit) {
   }
 }
 
-/** Writes the sources of a commit into a folder below the clone. @param {string} commit @param {string} folder */
+/** Writes the sources and libraries of a commit into a folder. @param {string} commit @param {string} folder */
 export function unpackCommit(commit, folder) {
   const archive = execFileSync("git", ["archive", commit], {
     cwd: root,
     maxBuffer: Number.POSITIVE_INFINITY,
   });
   execFileSync("tar", ["-x", "-C", folder], { input: archive });
-  // Without these links, the release would be bundled with the packages of the clone.
-  const scope = join(folder, "node_modules/@sagong");
-  mkdirSync(scope, { recursive: true });
-  for (const name of readdirSync(join(folder, "packages"))) {
-    symlinkSync(join(folder, "packages", name), join(scope, name));
-  }
+  const args = ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
+  execFileSync("npm", args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
 }
 
 /** Bundles the commit with its own scripts. @param {string} commit @param {string} folder */
@@ -93,13 +86,8 @@ async function bundle(commit, folder) {
   const load = (path) => import(pathToFileURL(join(folder, path)).href);
   const hasBuildFolder = existsSync(join(folder, "scripts/build"));
   const page = `scripts/${hasBuildFolder ? "build" : "lib"}/build-page.mjs`;
-  // Only later releases have a web console. Its page reads style sheets from these folders.
-  if (existsSync(join(folder, page))) {
-    for (const name of ["@xterm", "uplot"]) {
-      symlinkSync(`${root}node_modules/${name}`, join(folder, "node_modules", name));
-    }
-    await (await load(page)).buildPage();
-  }
+  // Only later releases have a web console.
+  if (existsSync(join(folder, page))) await (await load(page)).buildPage();
   const scripts = hasBuildFolder ? "scripts/build" : "scripts";
   const { bundlePrograms } = await load(`${scripts}/bundle/bundle-programs.mjs`);
   const { dependencies, peerDependencies } = JSON.parse(
