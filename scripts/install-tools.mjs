@@ -18,7 +18,7 @@
  * - kube-apiserver, kube-controller-manager and kube-scheduler, from conda-forge;
  * - docker-compose, from conda-forge, to compare our model of Compose files;
  * - a recent runc, from conda-forge, because it is stricter than Debian's;
- * - three versions of Node, from conda-forge, and a cable with a delay, for the matrix;
+ * - Node, from conda-forge, and a cable with a delay, for the matrix;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and
  *   etcd;
  * - Wine, with Node for Windows from conda-forge, and the native modules' builds for Windows;
@@ -105,9 +105,9 @@ const SERVICE_POLICY = "/usr/sbin/policy-rc.d";
 
 /**
  * Folder in `.tools/` → npm package. Each has its own folder, because it installs more than all
- * dependencies of the repository together. client-node 2 needs Node 22.19.
+ * dependencies of the repository together.
  */
-const MODULES = { "client-node": "@kubernetes/client-node@1.4.0", etcd3: "etcd3@1.1.2" };
+const MODULES = { "client-node": "@kubernetes/client-node@2.0.3", etcd3: "etcd3@1.1.2" };
 
 /** The other native modules have all platforms in one package. */
 const WINDOWS_MODULES = [

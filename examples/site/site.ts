@@ -16,7 +16,7 @@ export const sites = controller(Site, {
     const code = "require('http').createServer((_, page) => page.end(process.env.TITLE))";
     const web = {
       name: "web",
-      image: "node:24-alpine",
+      image: "node:26-alpine",
       command: ["node", "-e", `${code}.listen(8080, process.env.IP)`],
       env: [
         { name: "TITLE", value: site.spec.title },

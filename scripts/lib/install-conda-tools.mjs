@@ -43,9 +43,8 @@ const PROGRAMS = {
  */
 const ENVIRONMENTS = {
   "runc=1.4.1": "recent-runc",
-  "nodejs=20.20.2": "node-20",
-  "nodejs=24.16.0": "node-24",
   "nodejs=26.10.0": "node-26",
+  // Node 26 does not start under Wine 8.
   "nodejs=22.22.2": "node-windows",
 };
 

@@ -13,7 +13,7 @@ export const root = fileURLToPath(new URL("../..", import.meta.url));
 /** npm's own lock file. npm writes it last, so that it exists only after a complete installation. */
 const installed = `${root}node_modules/.package-lock.json`;
 
-export const NODE_MAJOR_MIN = 20;
+export const NODE_MAJOR_MIN = 26;
 
 /** Installs and builds. Exits with a message if that fails. */
 export function prepare() {

@@ -11,17 +11,17 @@ const HELP = `npm run verify -- matrix [--all] [--seeds N[-M]] [ROWS …]
   Needs Linux, root and \`npm run tools\`. Without arguments, it runs the rows of the journeys and three more.
 
   ROWS     all rows with these comma-separated values:
-           20|24|26, debian|recent, root|ordinary, host|pods, open|drop, near|far
+           26, debian|recent, root|ordinary, host|pods, open|drop, near|far
   --all    all rows
   --seeds  draw a machine from each seed: a row, a shell, odd paths, a home, IPv6, an MTU, limits and
            a missing program. The main job must run there, or the start must name the cause and the
            cure within 10 s
 
 Examples:
-  npm run verify -- matrix 24,recent,root,pods,drop,far
+  npm run verify -- matrix 26,recent,root,pods,drop,far
       one row
-  npm run verify -- matrix ordinary,26
-      an ordinary user with Node 26, on all machines
+  npm run verify -- matrix ordinary,far
+      an ordinary user with a distant registry, on all machines
   npm run verify -- matrix --seeds 1-40
       40 drawn machines`;
 

@@ -15,7 +15,7 @@ const HELP = `npm run verify -- release [flags]
 
   Runs each step that has not passed or is stale, in a fresh clone of HEAD, and adds its result to
   ${RECORD_PATH}. A step is stale if a file that it exercises has changed since its commit.
-  Needs Node 24 or 26. Most steps also need Linux, root and \`npm run tools\`.
+  Most steps need Linux, root and \`npm run tools\`.
 
   --list                 list the steps with their status, commit, expected minutes and command
   --only STEP,…          run these steps, even if they have passed
@@ -27,7 +27,6 @@ const HELP = `npm run verify -- release [flags]
   Exit code: 0 all chosen steps have passed; 1 a step has not; 2 the run could not start or continue.`;
 
 const VERSION_TIMEOUT_MS = 30_000;
-const NODE_MAJORS = [24, 26];
 
 const { flags } = readCommandLine(HELP, {
   list: { type: "boolean" },
@@ -62,11 +61,6 @@ function listSteps() {
 }
 
 async function runSteps() {
-  if (!NODE_MAJORS.includes(Number.parseInt(process.versions.node, 10)))
-    throw new Error(
-      `this is Node ${process.versions.node}, expected ${NODE_MAJORS.join(" or ")}. ` +
-        "After npm run tools, put .tools/node-26/bin first in PATH",
-    );
   const inputs = INPUTS.map(readInput);
   const commit = readCleanCommit(root);
   const steps = readStates().filter(isDue);

@@ -4,7 +4,6 @@
  * added to the real code when a process loads it. It runs in the simulator until a guarantee
  * catches it. Exit code 1 if a mutant survives. `--help` shows the flags.
  */
-import module from "node:module";
 import { availableParallelism } from "node:os";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
@@ -30,12 +29,6 @@ const { flags } = readCommandLine(HELP, {
   json: { type: "string" },
   "no-build": { type: "boolean" },
 });
-if (typeof module.register !== "function") {
-  console.error(
-    `Cannot put mutants into a process: Node ${process.versions.node} has no module.register, expected 20.6 or newer`,
-  );
-  process.exit(2);
-}
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
 const { MUTANTS, mutantNamed } =

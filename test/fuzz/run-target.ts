@@ -110,7 +110,7 @@ async function runWorker(
     worker.on("message", (one: Finding | "done") =>
       one === "done" ? resolve(undefined) : add(one),
     );
-    worker.on("error", (error) => resolve(`crashes\n    ${error.stack}`));
+    worker.on("error", (error: Error) => resolve(`crashes\n    ${error.stack}`));
     worker.on("exit", () => resolve("waits for ever"));
     timer = setInterval(() => {
       const { check } = progress;

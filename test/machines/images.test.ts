@@ -111,33 +111,27 @@ describe("sagong image and sagong registry", () => {
     },
   );
 
-  // Node 20 has no zstd, and the decoders of later versions differ.
-  it.for([20, 24, 26] as const)(
-    "Node %i unpacks skopeo's zstd:chunked",
-    async (major, { skip }) => {
-      const node = findTool(`node-${major}/bin/node`);
-      if (!node || !findTool("skopeo")) return skip();
-      const name = `chunked-${major}`;
-      const folder = join(dir, name);
-      const files = {
-        small: Buffer.from(name),
-        random: randomBytes(300_000),
-        same: Buffer.alloc(300_000, "a"),
-      };
-      mkdirSync(folder);
-      for (const [file, bytes] of Object.entries(files)) writeFileSync(join(folder, file), bytes);
-      // skopeo 1.9 drops the padding of larger records, which changes the layer's digest.
-      requireSuccess(await run("tar", ["-b1", "-cf", `${folder}.tar`, "-C", folder, "."]));
-      const target = `${host}/${name}:1`;
-      const copy = ["copy", "--dest-tls-verify=false", "--dest-compress-format=zstd:chunked"];
-      requireSuccess(await run("skopeo", [...copy, `tarball:${folder}.tar`, `docker://${target}`]));
-      await runImageCommand("five", "pull", target);
-      const unpack = ["image", "unpack", target, `${folder}-out`, "--store", join(dir, "five")];
-      requireSuccess(await run(node, [SAGONG, ...unpack]));
-      for (const [file, bytes] of Object.entries(files))
-        expect(readFileSync(join(`${folder}-out`, file)).equals(bytes)).toBe(true);
-    },
-  );
+  it.skipIf(!findTool("skopeo"))("unpacks skopeo's zstd:chunked", async () => {
+    const name = "chunked";
+    const folder = join(dir, name);
+    const files = {
+      small: Buffer.from(name),
+      random: randomBytes(300_000),
+      same: Buffer.alloc(300_000, "a"),
+    };
+    mkdirSync(folder);
+    for (const [file, bytes] of Object.entries(files)) writeFileSync(join(folder, file), bytes);
+    // skopeo 1.9 drops the padding of larger records, which changes the layer's digest.
+    requireSuccess(await run("tar", ["-b1", "-cf", `${folder}.tar`, "-C", folder, "."]));
+    const target = `${host}/${name}:1`;
+    const copy = ["copy", "--dest-tls-verify=false", "--dest-compress-format=zstd:chunked"];
+    requireSuccess(await run("skopeo", [...copy, `tarball:${folder}.tar`, `docker://${target}`]));
+    await runImageCommand("five", "pull", target);
+    const unpack = ["image", "unpack", target, `${folder}-out`, "--store", join(dir, "five")];
+    requireSuccess(await run(process.execPath, [SAGONG, ...unpack]));
+    for (const [file, bytes] of Object.entries(files))
+      expect(readFileSync(join(`${folder}-out`, file)).equals(bytes)).toBe(true);
+  });
 
   for (const builder of ["buildah", "podman"] as const) {
     it.skipIf(!findTool(builder))(`${builder} builds a Dockerfile for our store`, async () => {

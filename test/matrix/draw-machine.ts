@@ -54,7 +54,7 @@ export function drawMachine(seed: number): DrawnMachine {
   return { row, quirks: { ...quirks, encrypt, mtu } };
 }
 
-/** The row's name and the unusual quirks, such as `20,debian,root,pods,open,near ipv6=off`. */
+/** The row's name and the unusual quirks, such as `26,debian,root,pods,open,near ipv6=off`. */
 export function describeMachine({ row, quirks }: DrawnMachine): string {
   const usual = mapValues(QUIRKS, (values) => values[0]);
   const unusual = Object.entries(quirks).filter(([name, value]) => value !== usual[name]);

@@ -3,7 +3,7 @@
  *
  *   bin/                  sagong and kubectl
  *   sagong/               the bundled package with its dependencies
- *   node-20/, …           Node
+ *   node-26/              Node
  *   recent-runc/          runc with its libraries
  *   registry/             the data of `sagong registry`, with the image
  */

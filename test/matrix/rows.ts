@@ -1,7 +1,7 @@
 /** The kinds of machines on which the scenario runs. Pure. */
 
 export const DIMENSIONS = {
-  node: ["20", "24", "26"],
+  node: ["26"],
   runc: ["debian", "recent"],
   user: ["root", "ordinary"],
   network: ["host", "pods"],
@@ -14,16 +14,16 @@ export type Row = { readonly [Name in Dimension]: (typeof DIMENSIONS)[Name][numb
 
 /** The rows of matrix.test.ts. docs/reference/platforms.md has the same table. */
 export const ROWS: readonly Row[] = [
-  "24,debian,root,host,open,far",
-  "20,debian,root,pods,drop,near",
+  "26,debian,root,host,open,far",
+  "26,debian,root,pods,drop,near",
   "26,recent,ordinary,pods,drop,far",
 ].flatMap(selectRows);
 
 /** The rows that `npm run verify -- matrix` adds. They have the same values in other combinations. */
 export const MORE_ROWS: readonly Row[] = [
   "26,recent,root,pods,drop,far",
-  "24,recent,ordinary,pods,open,far",
-  "20,debian,ordinary,pods,drop,near",
+  "26,recent,ordinary,pods,open,far",
+  "26,debian,ordinary,pods,drop,near",
 ].flatMap(selectRows);
 
 /** Round-trip time to the distant registry. By default, Node tries each address for 250 ms. */

@@ -6,14 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  addHostFiles,
-  copyHostFiles,
-  LIBRARIES,
-  runSpec,
-  SEED,
-  withNode,
-} from "./support/host-specs.js";
+import { addHostFiles, copyHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.js";
 import { pack } from "./support/pack.js";
 import { runExample, RUNNERS } from "./support/runner-examples.js";
 import { FreshInstall } from "./support/stranger.js";
@@ -25,7 +18,7 @@ const TOOLS = [
   "@yarnpkg/cli-dist@4.19.0",
   "esbuild@0.28.2",
   "typescript@5.9.3",
-  "@types/node@20",
+  "@types/node@26",
 ];
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-hosts-"));
@@ -51,16 +44,16 @@ describe("test runners", () => {
 
   // Jest without ES modules cannot load nock 15 or msw.
   it.each([
-    ["vitest", "msw", 26],
-    ["vitest", "nock14", 20],
-    ["vitest in threads", "msw2", 24],
-    ["jest", "nock13", 20],
-    ["jest", "nock14", 26],
-    ["jest with ES modules", "nock", 24],
-    ["node:test", "nock", 26],
-    ["node:test", "msw2", 20],
-  ] as const)("fakes of %s, and %s, do not reach a cluster on Node %i", (runner, mock, node) =>
-    runSpec(user, runner, { seeds: [0, SEED], mocks: [mock], node }),
+    ["vitest", "msw"],
+    ["vitest", "nock14"],
+    ["vitest in threads", "msw2"],
+    ["jest", "nock13"],
+    ["jest", "nock14"],
+    ["jest with ES modules", "nock"],
+    ["node:test", "nock"],
+    ["node:test", "msw2"],
+  ] as const)("fakes of %s, and %s, do not reach a cluster", (runner, mock) =>
+    runSpec(user, runner, { seeds: [0, SEED], mocks: [mock] }),
   );
 
   it("a warning names mock.timers if they were enabled before the import", async () => {
@@ -82,7 +75,7 @@ it.each([
   const other = new FreshInstall();
   onTestFinished(() => other.remove());
   copyHostFiles(other.project);
-  const tools = `${withNode(26)} PATH="${user.project}/node_modules/.bin:$PATH";`;
+  const tools = `PATH="${user.project}/node_modules/.bin:$PATH";`;
   await other.shell(`${tools} cp ${tarball} package.tgz && ${add} ./package.tgz`);
   expect(await other.shell(`${tools} ${node} program.mjs disk`)).toBe("up\nkept\n");
 });

@@ -35,7 +35,7 @@ export type Tool =
   | "wine"
   | "wirefilter"
   | "zsh"
-  | `node-${20 | 24 | 26}/bin/node`
+  | "node-26/bin/node"
   | "node-windows/node.exe"
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`

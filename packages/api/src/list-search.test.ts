@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { findBy, indexIn } from "./list-search.js";
 
-it("a list search returns the same result as a linear search, in short and long lists", () => {
-  fc.assert(
+it("a list search returns the same result as a linear search, in short and long lists", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(30), { maxLength: 40, size: "max" }), fc.nat(30), (list, value) => {
       expect(indexIn(list, value)).toBe(list.indexOf(value));
       const items = list.map((name) => ({ name }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   compareBytes,
@@ -15,8 +15,8 @@ import {
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
 describe("bytes", () => {
-  it("compareBytes() orders as Buffer.compare does", () => {
-    fc.assert(
+  it("compareBytes() orders as Buffer.compare does", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.uint8Array(), (a, b) => {
         expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
       }),
@@ -33,8 +33,8 @@ describe("bytes", () => {
     expect(buffer.toString()).toBe("ab");
   });
 
-  it("toHex() and fromHex() are inverses, and fromHex() rejects invalid input", () => {
-    fc.assert(
+  it("toHex() and fromHex() are inverses, and fromHex() rejects invalid input", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (value) => {
         expect(fromHex(toHex(value))).toEqual(Uint8Array.from(value));
       }),
@@ -43,8 +43,8 @@ describe("bytes", () => {
     expect(fromHex("zz")).toBeUndefined();
   });
 
-  it("encodeUtf8() matches Buffer, including for lone surrogates", () => {
-    fc.assert(
+  it("encodeUtf8() matches Buffer, including for lone surrogates", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         expect(encodeUtf8(text)).toEqual(Uint8Array.from(Buffer.from(text)));
       }),
@@ -52,8 +52,8 @@ describe("bytes", () => {
     expect(encodeUtf8("\ud800x")).toEqual(bytes(0xef, 0xbf, 0xbd, 0x78));
   });
 
-  it("decodeUtf8() inverts encodeUtf8()", () => {
-    fc.assert(
+  it("decodeUtf8() inverts encodeUtf8()", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (text) => {
         expect(decodeUtf8(encodeUtf8(text))).toBe(text);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { encodeUtf8 } from "./bytes.js";
 import { crc32c } from "./crc32c.js";
@@ -11,8 +11,8 @@ it("crc32c() returns the standard CRC-32C check value", () => {
   expect(crc32c(new Uint8Array(0))).toBe(0);
 });
 
-it("crc32c() continues from a seed", () => {
-  fc.assert(
+it("crc32c() continues from a seed", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.uint8Array(), (a, b) => {
       const whole = new Uint8Array([...a, ...b]);
       expect(crc32c(b, crc32c(a))).toBe(crc32c(whole));
@@ -20,7 +20,7 @@ it("crc32c() continues from a seed", () => {
   );
 });
 
-it("crc32c() gives the same result in JavaScript and in native code, wherever the input is split", () => {
+it("crc32c() gives the same result in JavaScript and in native code, wherever the input is split", async () => {
   const bytes = Uint8Array.from({ length: 300_000 }, (_, i) => Math.imul(i, 0x9e3779b1) >>> 24);
   let bitwise = -1;
   for (const byte of bytes) {
@@ -33,7 +33,7 @@ it("crc32c() gives the same result in JavaScript and in native code, wherever th
   expect(crc32c(bytes)).toBe(expected);
   expect(loadNativeCrc32c()).toBeUndefined();
   expect(crc32c(bytes)).toBe(expected);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length), fc.nat(300), (at, length) => {
       const end = Math.min(bytes.length, at + length);
       const seed = crc32c(bytes, crc32c(bytes, 0, 0, at), at, end);

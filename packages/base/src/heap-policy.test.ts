@@ -22,9 +22,9 @@ describe("heapFlags()", () => {
   it("omits the flags that the user has set, in any spelling", () => {
     const given =
       "--max_semi_space_size=64 --allocation-site-pretenuring --heap-growing-percent 20";
-    expect(heapFlags(["apiserver"], "20.12.0", given)).toEqual({
-      commandLine: ["--min-semi-space-size=4"],
-      atStart: [],
+    expect(heapFlags(["apiserver"], "26.9.0", given)).toEqual({
+      commandLine: ["--min-semi-space-size=1"],
+      atStart: ["--external-memory-accounted-in-global-limit", "--no-sparkplug", "--expose-gc"],
     });
   });
 });

@@ -3,26 +3,26 @@
  * They only trade memory for speed: every command also works without them.
  */
 
-/** The newest Node.js whose flags were checked. A later one may lack a flag, or give it another meaning. */
-const NODE_MAJOR_MAX = 26;
+/** The version of Node.js whose flags were checked. Another one may lack a flag, or give it another meaning. */
+const CHECKED_NODE_MAJOR = 26;
 
 interface HeapPolicy {
   /** Growth of the old generation between two collections. V8 would choose up to 300. */
   readonly growthPercent: number;
-  /** Half of the young generation, at first and at most. */
-  readonly semiSpaceMib?: readonly [min: number, max: number];
+  /** Half of the young generation, at most. */
+  readonly semiSpaceMib?: number;
   /** Factor by which the young generation grows. V8's default is 2. */
   readonly youngFactor?: number;
 }
 
 /** A member has few objects, but each request passes through array buffers. */
-const STORE: HeapPolicy = { growthPercent: 100, semiSpaceMib: [1, 8] };
+const STORE: HeapPolicy = { growthPercent: 100, semiSpaceMib: 8 };
 /** Each collection delays requests. */
-const API_SERVER: HeapPolicy = { growthPercent: 100, semiSpaceMib: [4, 16] };
+const API_SERVER: HeapPolicy = { growthPercent: 100, semiSpaceMib: 16 };
 /** Control loops hold large caches, and replace many of their objects soon. */
-const CONTROL_LOOPS: HeapPolicy = { growthPercent: 50, semiSpaceMib: [4, 32] };
+const CONTROL_LOOPS: HeapPolicy = { growthPercent: 50, semiSpaceMib: 32 };
 /** These processes hold caches, and do little work per change. */
-const LIGHT: HeapPolicy = { growthPercent: 50, semiSpaceMib: [1, 8] };
+const LIGHT: HeapPolicy = { growthPercent: 50, semiSpaceMib: 8 };
 /** A plan keeps nearly all that it reads, and ends soon. */
 const PLAN: HeapPolicy = { growthPercent: 300, youngFactor: 16 };
 
@@ -65,19 +65,19 @@ export function heapFlags(
 ): HeapFlags {
   const major = Number.parseInt(nodeVersion, 10);
   const own = POLICIES.get(command);
-  if (!own || major > NODE_MAJOR_MAX) return { commandLine: [], atStart: [] };
+  if (!own || major !== CHECKED_NODE_MAJOR) return { commandLine: [], atStart: [] };
   const { growthPercent, semiSpaceMib, youngFactor } = args.includes("--single") ? API_SERVER : own;
-  const atStart = ["--no-allocation-site-pretenuring", `--heap-growing-percent=${growthPercent}`];
-  if (major >= 24) atStart.push("--external-memory-accounted-in-global-limit");
+  const atStart = [
+    "--no-allocation-site-pretenuring",
+    `--heap-growing-percent=${growthPercent}`,
+    "--external-memory-accounted-in-global-limit",
+  ];
   // Sparkplug compiles nearly all code of a start, and V8 never frees the result. `gc` collects once after the start.
-  if (major >= 24 && own !== PLAN) atStart.push("--no-sparkplug", "--expose-gc");
+  if (own !== PLAN) atStart.push("--no-sparkplug", "--expose-gc");
   if (youngFactor !== undefined) atStart.push(`--semi-space-growth-factor=${youngFactor}`);
-  // Newer versions grow the young generation under any lasting load, so an idle one can be small.
+  // V8 grows the young generation under any lasting load, so an idle one can be small.
   const commandLine = semiSpaceMib
-    ? [
-        `--min-semi-space-size=${major >= 24 ? 1 : semiSpaceMib[0]}`,
-        `--max-semi-space-size=${semiSpaceMib[1]}`,
-      ]
+    ? ["--min-semi-space-size=1", `--max-semi-space-size=${semiSpaceMib}`]
     : [];
   const taken = new Set(userFlags.split(/\s/).map(flagName));
   const isFree = (flag: string): boolean => !taken.has(flagName(flag));

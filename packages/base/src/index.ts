@@ -19,7 +19,6 @@ export {
   untilNextPeriod,
   VirtualClock,
 } from "./clock.js";
-export { anySignal } from "./any-signal.js";
 export { untilAborted } from "./until-aborted.js";
 export { reportSlowWait } from "./report-slow-wait.js";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
@@ -63,7 +62,7 @@ export { isPromise } from "./is-promise.js";
 export { isRecord, recordOrEmpty } from "./is-record.js";
 export { jsonBrackets } from "./json-brackets.js";
 export { limitJsonDepth } from "./limit-json-depth.js";
-export { addToGroup, groupBy } from "./group-by.js";
+export { addToGroup } from "./add-to-group.js";
 export { pushAll } from "./push-all.js";
 export { MinHeap } from "./min-heap.js";
 // System errors

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { MinHeap } from "./min-heap.js";
 
-it("MinHeap pops the remaining items in ascending order after retain()", () => {
-  fc.assert(
+it("MinHeap pops the remaining items in ascending order after retain()", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 50 }), { maxLength: 80 }), (items) => {
       const heap = new MinHeap<number>((a, b) => a < b);
       for (const item of items) heap.push(item);

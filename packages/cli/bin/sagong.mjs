@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // Entry point in a clone of the repository. Runs the last output of `npm run build` or `npm start`.
 import { statSync } from "node:fs";
+import "../../../bin/check-node.mjs";
 
 const cache = new URL("../../../node_modules/.cache/", import.meta.url);
 const timeOf = (url) => statSync(url, { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -13,7 +13,7 @@ import {
 } from "@sagong/api";
 import { RELEASE, RELEASED_BY } from "@sagong/api/extensions";
 import type { ObjectClient } from "@sagong/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { historyCommand } from "../src/objects/history.js";
 import { undoCommand } from "../src/objects/undo.js";
@@ -297,37 +297,34 @@ describe("undo --since", () => {
       field: fc.constantFrom("a", "b"),
       value: fc.option(fc.constantFrom("1", "2", "3"), { freq: 3 }),
     });
-    const check = fc.asyncProperty(
-      fc.array(edit, { minLength: 4, maxLength: 12 }),
-      async (edits) => {
-        const { namespace, key, undo } = await newPlace(async (name) => {
-          const metadata = { namespace: name, name: "ann-a" };
-          await bob.create(CONFIG_MAPS, { metadata, data: { value: "0" } });
-        });
-        const expected: Record<string, Record<string, string>> = {
-          "ann-a": { value: "0" },
-          settings: { colour: "red", size: "1" },
-        };
-        // Each user has fields of a shared object, and whole objects.
-        for (const { isAnn, isShared, field, value } of edits) {
-          const [client, own] = isAnn ? [ann, `ann-${field}`] : [bob, `bob-${field}`];
-          const name = isShared ? "settings" : own;
-          const data = isShared ? { [own]: value } : { value };
-          if (!isShared && value === null) await ifFound(client.delete(CONFIG_MAPS, key(own)));
-          else if (!(await ifFound(client.patch(CONFIG_MAPS, key(name), { data }, MERGE))))
-            await client.create(CONFIG_MAPS, { metadata: key(name), data: { value: value ?? "" } });
-          if (isAnn) continue;
-          if (value === null) delete (isShared ? (expected[name] ?? {}) : expected)[own];
-          else expected[name] = { ...expected[name], [isShared ? own : "value"]: value };
-        }
-        expect(await undo("--by ann --yes")).toMatchObject({ code: 0 });
-        const { items } = await bob.list(CONFIG_MAPS, { namespace });
-        const found = items.filter(({ metadata }) => metadata.name !== "kube-root-ca.crt");
-        expect(Object.fromEntries(found.map((one) => [one.metadata.name, one.data]))).toEqual(
-          expected,
-        );
-      },
-    );
+    const check = fc.property(fc.array(edit, { minLength: 4, maxLength: 12 }), async (edits) => {
+      const { namespace, key, undo } = await newPlace(async (name) => {
+        const metadata = { namespace: name, name: "ann-a" };
+        await bob.create(CONFIG_MAPS, { metadata, data: { value: "0" } });
+      });
+      const expected: Record<string, Record<string, string>> = {
+        "ann-a": { value: "0" },
+        settings: { colour: "red", size: "1" },
+      };
+      // Each user has fields of a shared object, and whole objects.
+      for (const { isAnn, isShared, field, value } of edits) {
+        const [client, own] = isAnn ? [ann, `ann-${field}`] : [bob, `bob-${field}`];
+        const name = isShared ? "settings" : own;
+        const data = isShared ? { [own]: value } : { value };
+        if (!isShared && value === null) await ifFound(client.delete(CONFIG_MAPS, key(own)));
+        else if (!(await ifFound(client.patch(CONFIG_MAPS, key(name), { data }, MERGE))))
+          await client.create(CONFIG_MAPS, { metadata: key(name), data: { value: value ?? "" } });
+        if (isAnn) continue;
+        if (value === null) delete (isShared ? (expected[name] ?? {}) : expected)[own];
+        else expected[name] = { ...expected[name], [isShared ? own : "value"]: value };
+      }
+      expect(await undo("--by ann --yes")).toMatchObject({ code: 0 });
+      const { items } = await bob.list(CONFIG_MAPS, { namespace });
+      const found = items.filter(({ metadata }) => metadata.name !== "kube-root-ca.crt");
+      expect(Object.fromEntries(found.map((one) => [one.metadata.name, one.data]))).toEqual(
+        expected,
+      );
+    });
     await fc.assert(check, { numRuns: 10 });
   });
 });

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { fitAnswer } from "./fit-answer.js";
 
-it("fitAnswer() returns JSON within the limit, and says whether it is whole", () => {
-  fc.assert(
+it("fitAnswer() returns JSON within the limit, and says whether it is whole", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.jsonValue({ stringUnit: "binary", maxDepth: 2 }), { size: "medium" }),
       (items) => {

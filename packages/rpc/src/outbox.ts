@@ -227,7 +227,7 @@ class OutboxIterator<T> implements AsyncIterator<T | EncodedMessage>, OutboxPort
       this.#position = 0;
       this.#outbox.resume();
     }
-    const asked = withResolvers<IteratorResult<T | EncodedMessage>>();
+    const asked = Promise.withResolvers<IteratorResult<T | EncodedMessage>>();
     this.#asked = asked;
     this.#settlePendingNext();
     return asked.promise;
@@ -270,22 +270,6 @@ class OutboxIterator<T> implements AsyncIterator<T | EncodedMessage>, OutboxPort
       else asked.reject(this.#ending.error);
     }
   }
-}
-
-interface PromiseWithResolvers<T> {
-  readonly promise: Promise<T>;
-  readonly resolve: (value: T) => void;
-  readonly reject: (error: unknown) => void;
-}
-
-function withResolvers<T>(): PromiseWithResolvers<T> {
-  let resolve: (value: T) => void = () => {};
-  let reject: (error: unknown) => void = () => {};
-  const promise = new Promise<T>((onResolve, onReject) => {
-    resolve = onResolve;
-    reject = onReject;
-  });
-  return { promise, resolve, reject };
 }
 
 function bytesOf(message: unknown): number {

@@ -109,7 +109,7 @@ export interface ListenRequest extends ListenAddress {
   readonly path?: string;
   /**
    * Whether other processes may listen on the same port. The system then distributes the
-   * connections. Requires Node 22.12.
+   * connections.
    */
   readonly reusesPort?: boolean;
   /**

@@ -1,7 +1,6 @@
 import { ApiError, LEASES, PODS, SERVICES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
-import { anySignal } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
   advanceUntil,
@@ -363,7 +362,7 @@ function createBreakableClient(target: ObjectClient): BreakableClient {
     const signals = [ending.signal, ...(options.signal ? [options.signal] : [])];
     open++;
     try {
-      yield* target.watch(resource, { ...options, signal: anySignal(signals) });
+      yield* target.watch(resource, { ...options, signal: AbortSignal.any(signals) });
     } finally {
       open--;
     }

@@ -1,5 +1,5 @@
 // @ts-check
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Histogram } from "../store/load/histogram.mjs";
 import { median, quantile, ratioOf } from "./statistics.mjs";
@@ -31,9 +31,9 @@ describe("ratioOf()", () => {
 });
 
 describe("Histogram", () => {
-  it("quantile() is within 1 % of the exact value", () => {
+  it("quantile() is within 1 % of the exact value", async () => {
     const times = fc.array(fc.double({ min: 0.002, max: 100_000, noNaN: true }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.constantFrom(0.01, 0.5, 0.9, 0.99, 1), (values, share) => {
         const histogram = new Histogram();
         for (const value of values) histogram.record(value);

@@ -8,8 +8,6 @@ import { writeFileSync } from "node:fs";
  */
 const LOADER = `"use strict";
 const outer = require("node:vm").runInThisContext("globalThis");
-if (!outer.process.features.require_module)
-  throw new Error("require() of Sagong needs Node 20.19, 22.12 or later. Use import() instead.");
 if (outer !== globalThis) outer[Symbol.for("sagong.caller")] = globalThis;
 module.exports = outer.process.getBuiltinModule("node:module").createRequire(__filename);
 `;

@@ -2,7 +2,7 @@
 /** The reference of each entry of the package, from the declaration files that the build writes. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import * as ts from "typescript/unstable/sync";
+import * as ts from "typescript/sync";
 import { root } from "../../lib/prepare.mjs";
 import { GENERATED_NOTE } from "./markdown.mjs";
 
@@ -27,7 +27,7 @@ export function libraryPages() {
   const api = new ts.API({ cwd: folder });
   try {
     const project = assertDefined(
-      api.updateSnapshot({ openProjects: [config] }).getProject(config),
+      api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config),
     );
     return new Map(
       [...entries].map(([entry, file]) => [
@@ -78,7 +78,7 @@ function exportsOf({ checker, program }, file) {
 /**
  * Returns the top-level statement of a declaration with its last doc comment. Earlier comments
  * describe the file.
- * @param {import("typescript/unstable/ast").Node} declaration
+ * @param {import("typescript/ast").Node} declaration
  */
 function statementText(declaration) {
   const source = declaration.getSourceFile();

@@ -4,25 +4,17 @@
  * in packages/robustness/src/mutants/test-mutant.ts). Each run prints a line of JSON to stdout. The
  * process ends after the first run with a violation. Exit code 2: the mutant could not be applied.
  */
-import module from "node:module";
-import { pathToFileURL } from "node:url";
-import { root } from "../../lib/prepare.mjs";
-
 /** @typedef {import("../../../packages/robustness/dist/mutants/test-mutant.js").RunRequest} RunRequest */
 
-const dist = `${root}packages/robustness/dist/`;
 /** @type {RunRequest} */
 const { mutant, simulation, seeds, options, budgetMs } = JSON.parse(process.argv[2] ?? "");
-if (mutant !== undefined) {
-  const loader = pathToFileURL(`${dist}mutants/mutant-loader.js`);
-  loader.searchParams.set("mutant", mutant);
-  module.register(loader.href);
-}
+const { MUTANT_MARK, useMutant } =
+  await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
+if (mutant !== undefined) useMutant(mutant);
 // Imported last, because the loader changes only modules that are imported after this point.
 const simulate = await simulationOf().catch(exitWithError);
 const { filterConclusive } =
   await import("../../../packages/robustness/dist/mutants/test-mutant.js");
-const { MUTANT_MARK } = await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
 const found = Reflect.get(globalThis, Symbol.for(MUTANT_MARK));
 if (found !== mutant) {
   exitWithError(

@@ -1,6 +1,5 @@
 /** The checks after all other steps. */
 import assert from "node:assert/strict";
-import { groupBy } from "@sagong/base";
 import { askApi, inspect, sagongOrThrow, type Step } from "./journey.js";
 import { MARKER, readNotifications } from "./witnesses.js";
 
@@ -23,7 +22,7 @@ export const confirmedRows: Step = async (journey) => {
 export const notifications: Step = async (journey) => {
   const bodies = readNotifications(journey);
   for (const body of bodies) journey.trace(body);
-  const kinds = groupBy(bodies, (body) => String(JSON.parse(body).kind));
+  const kinds = Map.groupBy(bodies, (body) => String(JSON.parse(body).kind));
   for (const kind of ["release-failed", "server-lost", "disk-filling"])
     assert.ok(kinds.has(kind), `no ${kind}`);
   for (const cause of ["Cannot find package 'forgotten'", "does not exist"])

@@ -15,7 +15,7 @@ const history =
     // The journey traces the commands of the laptop by itself.
     const trace = (entry: string): void =>
       /^#|^\$ sagong node/.test(entry) ? journey.trace(entry) : undefined;
-    await liveThrough(drawHistory(seed, LENGTH), world, trace).finally(() => world.close());
+    await liveThrough(await drawHistory(seed, LENGTH), world, trace).finally(() => world.close());
     return `${LENGTH} steps kept all promises, in ${seconds(performance.now() - startMs)}`;
   };
 

@@ -1,6 +1,6 @@
 /** Runs generated histories in memory, and shrinks those that fail. */
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withMemoryWorld } from "./memory/memory-world.js";
 import { BrokenPromise } from "./promises.js";
 import { drawHistory, historiesOf, type Step } from "./steps.js";
@@ -21,8 +21,8 @@ export interface YearOptions {
 
 const LENGTH = 8;
 
-export function simulateYear({ seed, length = LENGTH }: YearOptions): Promise<YearResult> {
-  return simulate(drawHistory(seed, length));
+export async function simulateYear({ seed, length = LENGTH }: YearOptions): Promise<YearResult> {
+  return simulate(await drawHistory(seed, length));
 }
 
 /** Resolves with the smallest history that breaks the same promise. */
@@ -37,7 +37,12 @@ export async function shrinkYear(
     smallest = result;
     return false;
   };
-  await fc.check(fc.asyncProperty(historiesOf(length), isKept), { seed, numRuns: 1 });
+  // Without the default plugins, fast-check shrinks a failure but does not throw.
+  await fc.assert(fc.property(historiesOf(length), isKept), {
+    seed,
+    numRuns: 1,
+    noDefaultPlugins: true,
+  });
   // fast-check shrinks the fields of steps, but removes no step.
   for (let at = smallest.steps.length - 1; at >= 0; at--)
     await isKept(smallest.steps.toSpliced(at, 1));

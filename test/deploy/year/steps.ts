@@ -1,5 +1,5 @@
 /** The steps of a history, and their draw. Numbers choose modulo a length, so any list of steps can run. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Edit, EDITS } from "./project.js";
 import type { Cut } from "./world.js";
 
@@ -72,6 +72,6 @@ export function historiesOf(length: number): fc.Arbitrary<readonly Step[]> {
   return fc.noBias(fc.tuple(...Array.from({ length }, () => fc.oneof(STEP))));
 }
 
-export function drawHistory(seed: number, length: number): readonly Step[] {
-  return fc.sample(historiesOf(length), { seed, numRuns: 1 }).flat();
+export async function drawHistory(seed: number, length: number): Promise<readonly Step[]> {
+  return (await fc.sample(historiesOf(length), { seed, numRuns: 1 })).flat();
 }

@@ -1,4 +1,4 @@
-import { createPublicKey, type JsonWebKey, verify } from "node:crypto";
+import { createPublicKey, verify, type webcrypto } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { expectLifecycle, replaceCurrent } from "./lifecycle.js";
 import { testCluster } from "./test-cluster.js";
@@ -40,7 +40,9 @@ describe.concurrent("service accounts and reviews", () => {
       JSON.parse(Buffer.from(part, "base64url").toString());
     expect(decode(claims)["iss"]).toBe(issuer["issuer"]);
     const { pathname } = new URL(issuer["jwks_uri"] ?? "");
-    const { keys } = await cluster.api.get<{ readonly keys: readonly JsonWebKey[] }>(pathname);
+    const { keys } = await cluster.api.get<{
+      readonly keys: readonly (webcrypto.JsonWebKey & { kid: string })[];
+    }>(pathname);
     const key = keys.find(({ kid }) => kid === decode(head)["kid"]);
     const isGenuine = verify(
       "sha256",

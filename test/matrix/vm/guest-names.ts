@@ -8,10 +8,10 @@ export const PASSED = "The virtual machine has passed.";
 
 /** The row of each run. Each run gets a freshly booted machine. */
 export const RUNS = {
-  root: "24,recent,root,pods,drop,far",
-  user: "20,debian,ordinary,pods,drop,far",
+  root: "26,recent,root,pods,drop,far",
+  user: "26,debian,ordinary,pods,drop,far",
   "user-scope": "26,recent,ordinary,pods,open,near",
-  service: "20,debian,root,pods,open,near",
+  service: "26,debian,root,pods,open,near",
 } as const;
 
 export type RunName = keyof typeof RUNS;

@@ -1,7 +1,7 @@
 /** Asks the compiler for the types that the entries of the package export. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import * as ts from "typescript/unstable/sync";
+import * as ts from "typescript/sync";
 import { repositoryRoot } from "../../support/repository-root.js";
 import type { Shape, SignatureNode, TypeGraph, TypeNode } from "./type-graph.js";
 import { COMPUTED } from "./type-graph.js";
@@ -24,7 +24,7 @@ export function readTypes(root: string): TypeGraph {
   );
   const api = new ts.API({ cwd: folder });
   try {
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config);
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
     return new GraphReader(assertDefined(project), root).read(entries);
   } finally {
     api.close();

@@ -153,8 +153,8 @@ function workspaceManifest(): object {
 }
 
 const COMPILER_OPTIONS = {
-  target: "ES2023",
-  lib: ["ES2023", "ESNext.Disposable"],
+  target: "ES2025",
+  lib: ["ES2025", "ESNext.Disposable"],
   module: "NodeNext",
   strict: true,
   types: ["node"],

@@ -1,10 +1,9 @@
 /** Runs the files of `test/package/hosts` in a user's project. */
 import { cpSync, symlinkSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
 import { repositoryRoot } from "../../support/repository-root.js";
-import { findTool } from "../../support/tools.js";
 import type { FreshInstall } from "./stranger.js";
 
 export const SEED: number = Number(process.env["TEST_SEED"] ?? 1);
@@ -48,26 +47,19 @@ export function copyHostFiles(project: string): void {
   cpSync(join(repositoryRoot(), "test/package/hosts"), project, { recursive: true });
 }
 
-/** The start of a shell command that uses a release of Node, if that is installed. */
-export function withNode(release: 20 | 24 | 26): string {
-  return `export PATH="${dirname(findTool(`node-${release}/bin/node`) ?? process.execPath)}:$PATH";`;
-}
-
 interface SpecOptions {
   readonly seeds: readonly number[];
   readonly mocks: readonly (keyof typeof LIBRARIES)[];
-  /** Default: 26. nock 15 and msw 3 need Node 22. */
-  readonly node?: 20 | 24 | 26;
 }
 
 /** Runs exercise.cjs once per seed, and expects that all its tests pass. */
 export async function runSpec(
   user: FreshInstall,
   runner: Runner,
-  { seeds, mocks, node = 26 }: SpecOptions,
+  { seeds, mocks }: SpecOptions,
 ): Promise<void> {
   const variables = `SEEDS=${seeds.join()} MOCKS=${mocks.join()}`;
-  const output = await user.shell(`${withNode(node)} ${variables} ${COMMANDS[runner]}`);
+  const output = await user.shell(`${variables} ${COMMANDS[runner]}`);
   const count = seeds.length + 1;
   expect(stripVTControlCharacters(output)).toMatch(
     new RegExp(`Tests:? +${count} passed|pass ${count}\\b`),

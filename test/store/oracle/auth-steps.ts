@@ -5,7 +5,8 @@
  */
 
 import { AuthService, Permission, PermissionType, UserAddOptions } from "@sagong/kv/testing";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import type { KeySet } from "./key-sets.js";
 import { arbitraryKeyRange } from "./kv-steps.js";
 import { callStep, type CallStep, PASSWORD } from "./step.js";

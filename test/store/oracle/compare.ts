@@ -82,7 +82,7 @@ export async function compareServers(
   const work = async (pair: ServerPair): Promise<string | undefined> => {
     for (let number = await take(pair); number !== undefined; number = await take(pair)) {
       const again = `Again: --seed ${seed} --rebuild-every ${rebuildEvery} --path ${number}`;
-      const outcome = await runWithTimeout(runProgram(pair, source.at(number))).catch(
+      const outcome = await runWithTimeout(runProgram(pair, await source.at(number))).catch(
         (cause: unknown) => {
           isOver = true;
           throw new Error(`a program has no answer. ${again}\n${pair.store.output}`, { cause });

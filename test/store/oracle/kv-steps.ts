@@ -28,7 +28,8 @@ import {
   RangeRequest,
   TxnRequest,
 } from "@sagong/kv/testing";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import type { KeySet } from "./key-sets.js";
 import { FIRST_DRAWN_LEASE } from "./names.js";
 import { callStep, type CallStep, PRESENT_REVISION } from "./step.js";

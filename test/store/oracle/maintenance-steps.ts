@@ -14,7 +14,8 @@ import {
   SnapshotRequest,
 } from "@sagong/kv/testing";
 import { HealthService, type MethodDescriptor } from "@sagong/rpc";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import { createHash } from "node:crypto";
 import { aLease, aRevision } from "./kv-steps.js";
 import { callStep, type CallStep } from "./step.js";

@@ -5,7 +5,8 @@
  */
 import { ClusterService, type Member } from "@sagong/kv/testing";
 import type { MethodDescriptor } from "@sagong/rpc";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import { type IdTranslator, PEERS } from "./names.js";
 import type { CallStep } from "./step.js";
 

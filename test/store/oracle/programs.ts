@@ -8,7 +8,8 @@
  */
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 import { AuthService, LeaseService } from "@sagong/kv/testing";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import {
   arbitraryAuthStep,
   aSwitchOfAuth,
@@ -59,7 +60,7 @@ export class ProgramGenerator {
   }
 
   /** `number` begins at 0. */
-  at(number: number): readonly Step[] {
+  async at(number: number): Promise<readonly Step[]> {
     const { seed, rebuildEvery, minor } = this.#settings;
     const random = seededRandom(seed * PROGRAMS_MAX + number);
     const chosen = this.#sets[randomBelow(random, this.#sets.length)];
@@ -67,15 +68,15 @@ export class ProgramGenerator {
     const groups = chosen.groups.filter(({ every }) => randomBelow(random, every) === 0);
     const length = STEPS_MIN + randomBelow(random, STEPS_MAX - STEPS_MIN);
     const exactly = { minLength: length, maxLength: length };
-    let steps: readonly RequestStep[] = sampleArbitrary(
+    let steps: readonly RequestStep[] = await sampleArbitrary(
       random,
       fc.array(fc.oneof(...groups), exactly),
     );
     let setup: readonly Step[] = [];
     // Authentication is used only since etcd 3.5, because 3.4 lacks later security fixes.
     if (randomBelow(random, GUARDED_EVERY) === 0 && minor >= 5) {
-      setup = sampleArbitrary(random, arbitraryAuthSetup(chosen.set));
-      const users = sampleArbitrary(random, arbitraryCallers(length));
+      setup = await sampleArbitrary(random, arbitraryAuthSetup(chosen.set));
+      const users = await sampleArbitrary(random, arbitraryCallers(length));
       steps = steps.map((step, i) => (users[i] === undefined ? step : { ...step, user: users[i] }));
     }
     if (!this.hasRebuild(number)) return [...setup, ...steps];
@@ -133,8 +134,12 @@ function isRecordedByBackup(step: RequestStep): boolean {
   return !endsLease && !step.path.startsWith(`/${AuthService.name}/`);
 }
 
-function sampleArbitrary<T>(random: Random, arbitrary: Arbitrary<T>): T {
-  const [value] = fc.sample(arbitrary, { seed: random.nextUint32(), numRuns: 1, unbiased: true });
+async function sampleArbitrary<T>(random: Random, arbitrary: Arbitrary<T>): Promise<T> {
+  const [value] = await fc.sample<T>(arbitrary, {
+    seed: random.nextUint32(),
+    numRuns: 1,
+    plugins: [fc.unbiased()],
+  });
   if (value === undefined) throw new Error("fast-check has generated no value");
   return value;
 }

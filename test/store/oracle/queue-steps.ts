@@ -4,7 +4,8 @@
  */
 import { encodeUtf8 } from "@sagong/base";
 import { ElectionService, LeaderKey, LockService } from "@sagong/kv/testing";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import { contestStep, ENDINGS, SERVICES } from "./contest.js";
 import { aRevision } from "./kv-steps.js";
 import { observeStep } from "./observe.js";

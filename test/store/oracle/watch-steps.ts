@@ -3,7 +3,8 @@
  * nothing shows that they are up to date.
  */
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import type { KeySet } from "./key-sets.js";
 import { arbitraryKeyRange, aRevision } from "./kv-steps.js";
 import type { WatchStep } from "./step.js";

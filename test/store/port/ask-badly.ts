@@ -2,7 +2,7 @@
  * Sends bad requests to every method of a port, and returns the answers that no client could
  * understand.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { StatusCode } from "@sagong/rpc";
 import { grpcFrame, RawGrpcConnection, type RawStatus } from "../../support/raw-grpc.js";
 import { badMessages } from "./bad-messages.js";
@@ -29,7 +29,7 @@ export async function sendBadRequests(requests: BadRequests): Promise<readonly s
   const { endpoint, port, seed, count } = requests;
   const connection = new RawGrpcConnection(endpoint);
   const ask = async ({ path, request }: DescribedMethod): Promise<readonly string[]> => {
-    const messages = fc.sample(badMessages(request, port.messages), { seed, numRuns: count });
+    const messages = await fc.sample(badMessages(request, port.messages), { seed, numRuns: count });
     const faults = messages.map(async (message) => {
       const call = { path, body: grpcFrame(message), deadlineMs: DEADLINE_MS };
       const fault = await connection

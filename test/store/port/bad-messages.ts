@@ -2,7 +2,8 @@
  * Requests that no real client sends: fields with extreme values, wrong wire types, wrong lengths,
  * endless nesting, truncated messages, and random bytes.
  */
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
+import type { Arbitrary } from "fast-check";
 import { type DescribedMessage, type DescribedPort, messageNamed } from "./described-methods.js";
 
 /** Values of FieldDescriptorProto.Type for types that are not encoded as a varint. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   base64ErrorOffset,
@@ -9,8 +9,8 @@ import {
 } from "./base64.js";
 
 describe("base64", () => {
-  it("encodeBase64() matches standard base64, and isBase64() accepts its output", () => {
-    fc.assert(
+  it("encodeBase64() matches standard base64, and isBase64() accepts its output", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => {
         const text = encodeBase64(bytes);
         expect(text).toBe(Buffer.from(bytes).toString("base64"));

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { MAX_MANAGED_VALUES, MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "../limits.js";
 import { checkJsonBytes, checkObjectSize, checkTreeSize } from "./check-size.js";
@@ -9,8 +9,8 @@ const valuesIn = (value: unknown): number =>
     ? Object.values(value).reduce((sum: number, inner) => sum + valuesIn(inner), 1)
     : 1;
 
-it("counts the values in any JSON text without parsing the text", () => {
-  fc.assert(
+it("counts the values in any JSON text without parsing the text", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.nat(2), (value, indent) => {
       const bytes = encodeUtf8(JSON.stringify(value, undefined, indent));
       expect(checkJsonBytes(bytes, "it")).toBe(valuesIn(value));

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { ApiError } from "../api-status.js";
@@ -82,21 +82,24 @@ describe("decodeProtobuf()", () => {
     });
   });
 
-  it.each(bodies)("decodes or rejects a damaged body of %s without crashing", (_name, body) => {
-    const damage = fc.array(fc.tuple(fc.nat(body.length - 1), fc.nat(255)), { maxLength: 4 });
-    fc.assert(
-      fc.property(damage, fc.nat(body.length), (changes, length) => {
-        const damaged = Buffer.from(body);
-        for (const [position, byte] of changes) damaged[position] = byte;
-        try {
-          decodeProtobuf(schema, damaged.subarray(0, length));
-        } catch (error) {
-          if (!(error instanceof ApiError && error.reason === "BadRequest")) throw error;
-        }
-      }),
-      { numRuns: 500 },
-    );
-  });
+  it.each(bodies)(
+    "decodes or rejects a damaged body of %s without crashing",
+    async (_name, body) => {
+      const damage = fc.array(fc.tuple(fc.nat(body.length - 1), fc.nat(255)), { maxLength: 4 });
+      await fc.assert(
+        fc.property(damage, fc.nat(body.length), (changes, length) => {
+          const damaged = Buffer.from(body);
+          for (const [position, byte] of changes) damaged[position] = byte;
+          try {
+            decodeProtobuf(schema, damaged.subarray(0, length));
+          } catch (error) {
+            if (!(error instanceof ApiError && error.reason === "BadRequest")) throw error;
+          }
+        }),
+        { numRuns: 500 },
+      );
+    },
+  );
 
   it.each([
     ["a body without the prefix", Buffer.from("{}"), "does not begin with Kubernetes' prefix"],

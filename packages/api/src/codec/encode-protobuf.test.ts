@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { isListType, type TypeRef } from "../schema/schema.js";
@@ -95,7 +95,7 @@ describe("encodeMessage()", () => {
     expect(missing.filter((name) => !isJsonOnly.test(name))).toEqual([]);
   });
 
-  it("round-trips pods with any content", () => {
+  it("round-trips pods with any content", async () => {
     const text = fc.string({ unit: "grapheme", maxLength: 200 });
     const name = fc.string({ minLength: 1, maxLength: 12 }).filter((key) => key !== "__proto__");
     const some = { requiredKeys: [] };
@@ -128,7 +128,7 @@ describe("encodeMessage()", () => {
       ),
     });
     const type = { typeName: "io.k8s.api.core.v1.Pod", apiVersion: "v1", kind: "Pod" };
-    fc.assert(
+    await fc.assert(
       fc.property(pod, (object) => {
         expect(roundTripProtobuf(type, object)).toEqual(object);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readJson, writeJson } from "./json.js";
 
@@ -23,8 +23,8 @@ const trees = fc.letrec((tie) => ({
 })).tree;
 
 describe("readJson() and writeJson()", () => {
-  it("round-trip any tree with 64-bit integers", () => {
-    fc.assert(
+  it("round-trip any tree with 64-bit integers", async () => {
+    await fc.assert(
       fc.property(trees, fc.constantFrom(0, 2, 4), (tree, indent) => {
         const text = writeJson(tree, indent);
         expect(readJson(text)).toEqual(tree);

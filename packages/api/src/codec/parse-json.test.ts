@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readJson } from "./json.js";
 import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.js";
@@ -18,8 +18,8 @@ describe("parseJson()", () => {
     },
   );
 
-  it("matches readJson() and records no duplicates if every key is unique", () => {
-    fc.assert(
+  it("matches readJson() and records no duplicates if every key is unique", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value);
         if (text.includes("__proto__")) return;
@@ -30,8 +30,8 @@ describe("parseJson()", () => {
     );
   });
 
-  it("parses a value the same way with or without a duplicate key beside it", () => {
-    fc.assert(
+  it("parses a value the same way with or without a duplicate key beside it", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value);
         if (text.includes("__proto__")) return;
@@ -42,7 +42,7 @@ describe("parseJson()", () => {
     );
   });
 
-  it("accepts exactly what JSON.parse accepts", () => {
+  it("accepts exactly what JSON.parse accepts", async () => {
     const outcome = (parse: (text: string) => unknown, text: string): unknown => {
       try {
         return { value: parse(text) };
@@ -51,7 +51,7 @@ describe("parseJson()", () => {
       }
     };
     const noise = fc.array(fc.constantFrom(...Array.from('{}[]",:\\u0123e+-.truefalsn \n\tä')));
-    fc.assert(
+    await fc.assert(
       fc.property(noise, (characters) => {
         const text = characters.join("");
         expect(outcome((one) => parseJson(one).value, text)).toEqual(outcome(JSON.parse, text));

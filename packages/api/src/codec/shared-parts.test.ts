@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SharedParts } from "./shared-parts.js";
 
@@ -52,7 +52,7 @@ test("a new version shares its unchanged parts with the previous one, however la
   expect(parts.share(version("Pending"), first)).toBe(first);
 });
 
-test("the JSON of similar objects stays the same, with its order of fields", () => {
+test("the JSON of similar objects stays the same, with its order of fields", async () => {
   const parts = new SharedParts();
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -64,7 +64,7 @@ test("the JSON of similar objects stays the same, with its order of fields", () 
       }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (spec, next) => {
       const first = parts.share({ spec });
       const second = parts.share({ spec: next }, first);

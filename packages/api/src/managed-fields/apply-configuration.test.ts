@@ -1,5 +1,5 @@
 /** Property tests of server-side apply with random configurations of a deployment and a fixed seed. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { equalTrees } from "../codec/json-tree.js";
 import { loadSchema } from "../load-schema.js";
@@ -87,7 +87,7 @@ const listOf = (set: FieldSet): string[] =>
 describe("applyConfiguration()", () => {
   it("changes nothing when it is applied again", async () => {
     await fc.assert(
-      fc.asyncProperty(config, config, async (other, own) => {
+      fc.property(config, config, async (other, own) => {
         const first = await apply(await apply(NOTHING, "two", other), "one", own);
         const again = await apply(first, "one", own);
         expect(again.conflicts).toEqual([]);
@@ -100,7 +100,7 @@ describe("applyConfiguration()", () => {
 
   it("keeps every field if the managers apply different fields", async () => {
     await fc.assert(
-      fc.asyncProperty(config, config, config, async (one, two, later) => {
+      fc.property(config, config, config, async (one, two, later) => {
         const first = await apply(NOTHING, "one", one);
         const both = await apply(await apply(first, "two", two), "one", later);
         const there = fieldsOf(both.object);
@@ -113,7 +113,7 @@ describe("applyConfiguration()", () => {
 
   it("removes an omitted field only if no other manager owns it", async () => {
     await fc.assert(
-      fc.asyncProperty(config, config, config, async (before, after, other) => {
+      fc.property(config, config, config, async (before, after, other) => {
         const state = await apply(await apply(NOTHING, "one", before), "two", other);
         const { object } = await apply(state, "one", after);
         const wanted = union(fieldsOf(after), fieldsOf(other));

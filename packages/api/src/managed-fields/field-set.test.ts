@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   difference,
@@ -31,8 +31,8 @@ const uniquePaths = (wanted: readonly (readonly string[])[]): string[] =>
   [...new Set(wanted.map((path) => path.join(" ")))].toSorted();
 
 describe("sets of fields", () => {
-  it("union(), difference() and intersection() match the set operations on their paths", () => {
-    fc.assert(
+  it("union(), difference() and intersection() match the set operations on their paths", async () => {
+    await fc.assert(
       fc.property(paths, paths, (left, right) => {
         const [a, b] = [setOf(left), setOf(right)];
         const [inA, inB] = [uniquePaths(left), uniquePaths(right)];
@@ -47,8 +47,8 @@ describe("sets of fields", () => {
     );
   });
 
-  it("unionOfAll() gives the same text as one union() after another", () => {
-    fc.assert(
+  it("unionOfAll() gives the same text as one union() after another", async () => {
+    await fc.assert(
       fc.property(fc.array(paths), (lists) => {
         const all = unionOfAll(lists.map(setOf));
         expect(JSON.stringify(all)).toBe(JSON.stringify(setOf(lists.flat())));

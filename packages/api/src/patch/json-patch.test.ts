@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { MAX_PATCH_OPERATIONS } from "../limits.js";
 import { jsonPatch } from "./json-patch.js";
@@ -19,7 +19,7 @@ it("reads each field of the document a fixed number of times, however long the p
   expect(reads).toBe(1);
 });
 
-it("mutates neither document nor patch, and matches applying operations one by one", () => {
+it("mutates neither document nor patch, and matches applying operations one by one", async () => {
   const path = fc
     .array(fc.constantFrom("a", "b", "0"), { minLength: 1, maxLength: 3 })
     .map((steps) => `/${steps.join("/")}`);
@@ -30,7 +30,7 @@ it("mutates neither document nor patch, and matches applying operations one by o
     value: fc.constantFrom(1, deepFreeze({ a: { b: 1 } }), deepFreeze([[2]])),
   });
   const document = deepFreeze({ a: { a: [1], b: { a: 1 } }, b: [{ a: 1 }] });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { minLength: 30, maxLength: 40 }), (operations) => {
       let expected: unknown = document;
       const fitting = operations.filter((one) => {

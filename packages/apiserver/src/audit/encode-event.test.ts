@@ -1,6 +1,6 @@
 import type { User } from "@sagong/api";
 import { microTimeText } from "@sagong/api/meta";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { AuditEvent } from "./audit-event.js";
 import { encodeEvent } from "./encode-event.js";
@@ -59,8 +59,8 @@ const plain = fc.string({ unit: fc.constantFrom("w", "1", "/", ":", " ") });
 const any = fc.string({ unit: "binary" });
 
 describe("encodeEvent()", () => {
-  it("matches JSON.stringify for any user input", () => {
-    fc.assert(
+  it("matches JSON.stringify for any user input", async () => {
+    await fc.assert(
       fc.property(fc.oneof(eventsOf(plain), eventsOf(any)), (one) => {
         const given = one as AuditEvent;
         const by = {

@@ -3,7 +3,7 @@
  * piece, and only as far as the caller iterates. No values are kept in memory.
  */
 import { isBuiltInUser } from "@sagong/api/access";
-import { encodeUtf8, groupBy } from "@sagong/base";
+import { encodeUtf8 } from "@sagong/base";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { HistoryRecord } from "./find-deletions.js";
 import { type KeyRange, readChangesInRange } from "./follow-changes.js";
@@ -87,7 +87,7 @@ async function* findInStore(
     const span = { after: (all[count]?.version ?? whole.after + 1) - 1, to };
     const inSpan = all.filter((note) => isIn(span, note));
     const busy = await Promise.all(
-      [...groupBy(inSpan, ({ busyFolder = "" }) => busyFolder)].map(([folder, own]) =>
+      [...Map.groupBy(inSpan, ({ busyFolder = "" }) => busyFolder)].map(([folder, own]) =>
         read(rangeOfFolder(folder), {
           after: (own.at(-1)?.version ?? to) - 1,
           to: own[0]?.version ?? to,

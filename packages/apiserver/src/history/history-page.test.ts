@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { keepChangesForPage, selectPage } from "./history-page.js";
 import type { RecordedChange } from "./record-codec.js";
@@ -11,8 +11,8 @@ const changes = fc.array(fc.nat(9), { maxLength: 30 }).map((sizes) =>
 );
 const sizes = fc.record({ limit: fc.integer({ min: 1, max: 9 }), maxBytes: fc.nat(20) });
 
-it("returns each change once across all pages", () => {
-  fc.assert(
+it("returns each change once across all pages", async () => {
+  await fc.assert(
     fc.property(changes, sizes, (all, size) => {
       const found: RecordedChange[] = [];
       for (let before: number | undefined = Infinity; before !== undefined;) {
@@ -25,8 +25,8 @@ it("returns each change once across all pages", () => {
   );
 });
 
-it("returns the same page if only that page and its two adjacent changes are kept", () => {
-  fc.assert(
+it("returns the same page if only that page and its two adjacent changes are kept", async () => {
+  await fc.assert(
     fc.property(changes, sizes, fc.nat(35), (all, size, before) => {
       const query = { ...size, before };
       let kept: RecordedChange[] = [];

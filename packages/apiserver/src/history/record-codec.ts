@@ -6,7 +6,6 @@
  */
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
-import { groupBy } from "@sagong/base";
 import { Packr } from "msgpackr";
 import { packSizedValue, packValue } from "../storage/pack-value.js";
 
@@ -71,7 +70,7 @@ const ROW_OVERHEAD_BYTES = 32;
 const SPARE_BYTES = 4_096;
 
 export async function encodePart({ changes, notes }: HistoryPart): Promise<Uint8Array> {
-  const byFolder = groupBy(changes, (change) => folderOf(change.key));
+  const byFolder = Map.groupBy(changes, (change) => folderOf(change.key));
   const folders: Record<string, Uint8Array> = {};
   for (const [folder, own] of byFolder) folders[folder] = await compressPacked(packChanges(own));
   const part: PackedPart = { notes: await encodeNotes(notes), folders };

@@ -12,7 +12,7 @@ import { isListType, type TypeRef } from "@sagong/api/schema";
 import { isRecord } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "../admission/write-context.js";
 import { type WriteContent, writeObject } from "./write-object.js";
@@ -109,7 +109,7 @@ it("any body for any kind is accepted or rejected without a crash", async () => 
       isRecord(tree) ? { ...tree, ...named(tree) } : tree,
     );
     await fc.assert(
-      fc.asyncProperty(body, async (tree) => {
+      fc.property(body, async (tree) => {
         const errors: string[] = [];
         await write(kind, { verb: "create", parse: () => ({ tree, errors }) });
         await write(kind, { verb: "update", parse: () => ({ tree, errors }) });

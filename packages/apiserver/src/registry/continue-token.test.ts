@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 
 describe("continue tokens", () => {
-  it("round-trip through encoding and decoding", () => {
-    fc.assert(
+  it("round-trip through encoding and decoding", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.string(), (version, name) => {
         const token = { version, after: `/configmaps/default/${name}` };
         const text = encodeContinue("/configmaps/default/", token);
@@ -41,8 +41,8 @@ describe("continue tokens", () => {
     expect(() => decodeContinue("/pods/", text)).toThrow("continue key is not valid");
   });
 
-  it("any text is decoded or rejected without a crash", () => {
-    fc.assert(
+  it("any text is decoded or rejected without a crash", async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         expect(() => decodeContinue("/pods/", text)).toThrow("continue key is not valid");
       }),

@@ -20,7 +20,7 @@ import {
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { preferredVersions } from "@sagong/api/meta";
 import type { Schema } from "@sagong/api/schema";
-import { anySignal, type Clock, delay } from "@sagong/base";
+import { type Clock, delay } from "@sagong/base";
 import type {
   DeleteOptions,
   ListOptions,
@@ -64,7 +64,7 @@ async function waitWithTimeout(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const waiting = new AbortController();
-  const stop = anySignal([waiting.signal, ...(signal ? [signal] : [])]);
+  const stop = AbortSignal.any([waiting.signal, ...(signal ? [signal] : [])]);
   const limit = delay(clock, WHOLE_LIMIT_MS, stop).then(() =>
     Promise.reject(resourceNotKnownYetError()),
   );

@@ -2,7 +2,7 @@ import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
 import { CONFIG_MAP } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ListQuery } from "./list-objects.js";
 
@@ -49,7 +49,7 @@ describe("listObjects()", () => {
       color: fc.option(fc.constantFrom(...COLORS), { nil: undefined }),
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uniqueArray(object, {
           selector: (one) => `${one.namespace}/${one.name}`,
           maxLength: 20,

@@ -4,7 +4,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { randomBelow, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { ControllerContext } from "@sagong/client/controller";
 import { ResourceQuotaController } from "@sagong/controllers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { awaitWithClock, waitRandomTurns, withRandomDelays } from "../../test/random-delays.js";
 import { InProcessClient } from "./in-process-client.js";
@@ -18,7 +18,7 @@ const AT_ONCE = { gracePeriodSeconds: 0 };
 it("concurrent creates on several API servers use the whole quota and never exceed it", async () => {
   const schema = loadSchema();
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 1e9 }), async (seed) => {
+    fc.property(fc.integer({ min: 1, max: 1e9 }), async (seed) => {
       const random = seededRandom(seed);
       const clock = new VirtualClock();
       const storage = new MemoryStorage();

@@ -7,7 +7,7 @@ import { requireAccess } from "@sagong/api/access";
 import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { NAMESPACE, NODE, NODE_METRICS, POD, type Verb } from "@sagong/api/kinds";
-import { errorText, formatCount, groupBy } from "@sagong/base";
+import { errorText, formatCount } from "@sagong/base";
 import {
   addHistories,
   agentAddress,
@@ -67,7 +67,10 @@ async function readMachineUsage(call: UsageCall): Promise<UsageReport> {
       : [await call.server.registry.get(NODE, { name })];
   // Nodes that share a machine report the same usage, which counts once.
   const machines = [
-    ...groupBy(nodes, ({ metadata, status }) => status?.nodeInfo?.bootID || metadata.name).values(),
+    ...Map.groupBy(
+      nodes,
+      ({ metadata, status }) => status?.nodeInfo?.bootID || metadata.name,
+    ).values(),
   ].flatMap((sharing) => sharing.find(isReporting) ?? sharing.slice(0, 1));
   const asked = spreadSample(machines);
   const answers = await askNodes(call, asked, {});
@@ -84,7 +87,7 @@ async function readPodUsage(call: UsageCall): Promise<UsageReport> {
   const query = { namespace, labelSelector, resourceVersion: "0" };
   // The kind determines the type.
   const pods = pod ? [pod] : ((await registry.list(POD, query)).items as readonly Stored<Pod>[]);
-  const podsOn = groupBy(pods, ({ spec }) => spec?.nodeName ?? "");
+  const podsOn = Map.groupBy(pods, ({ spec }) => spec?.nodeName ?? "");
   const nodes = await listNodes(call);
   const used = nodes.filter(({ metadata }) => podsOn.has(metadata.name));
   // Any node may have run a pod that was replaced since.

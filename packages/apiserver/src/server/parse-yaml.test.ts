@@ -1,13 +1,13 @@
 import { KUBERNETES_YAML, readJson } from "@sagong/api/codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { parseYaml } from "./parse-yaml.js";
 import { YamlSyntaxError } from "./yaml-value.js";
 
 describe("parseYaml()", () => {
-  it("returns the written value with sorted keys", () => {
-    fc.assert(
+  it("returns the written value with sorted keys", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         const json = readJson(JSON.stringify(value));
         expect(parseYaml(stringify(json, KUBERNETES_YAML)).value).toEqual(json);
@@ -18,8 +18,8 @@ describe("parseYaml()", () => {
     );
   });
 
-  it("reads JSON, which is YAML too", () => {
-    fc.assert(
+  it("reads JSON, which is YAML too", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         const text = JSON.stringify(value);
         expect(parseYaml(text).value).toEqual(readJson(text));
@@ -110,12 +110,12 @@ describe("parseYaml()", () => {
     expect(() => parseYaml("a: 1\n---\nb: 2\n")).toThrow(/^yaml: line \d+: .*multiple documents/);
   });
 
-  it("any text is parsed or rejected without a crash", () => {
+  it("any text is parsed or rejected without a crash", async () => {
     const noise = fc.array(
       fc.constantFrom(..."[]{}:,-?&*!|>'\"%@`# \n\tab1~".split(""), "- ", ": ", "? ", "\n  "),
       { maxLength: 60 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(noise, (parts) => {
         try {
           parseYaml(parts.join(""));

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type ArenaValue, readArenaValue, SlabArena } from "./slab-arena.js";
 
@@ -10,14 +10,14 @@ function noise(seed: number, outputLength: number): Buffer {
 const countSlabs = (values: readonly ArenaValue[]): number =>
   new Set(values.map(({ slab }) => slab)).size;
 
-it("returns every value unchanged, also after it was freed or moved", () => {
+it("returns every value unchanged, also after it was freed or moved", async () => {
   const limits = fc.constantFrom(8_191, 8_192, 32_767, 32_768, 65_532, 270_000);
   const length = fc.oneof({ arbitrary: fc.nat(40), weight: 3 }, limits);
   const part = fc
     .tuple(fc.nat(12), length)
     .map(([seed, bytes]) => (seed === 0 ? Buffer.alloc(bytes) : noise(seed, bytes)));
   const step = fc.record({ parts: fc.array(part, { maxLength: 4 }), isFreed: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 60 }), (steps) => {
       const arena = new SlabArena();
       const added = steps.map(({ parts, isFreed }) => {

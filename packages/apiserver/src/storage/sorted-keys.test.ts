@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SortedKeys } from "./sorted-keys.js";
 
 describe("SortedKeys", () => {
-  it("range() matches a sorted set after any inserts and deletes", () => {
+  it("range() matches a sorted set after any inserts and deletes", async () => {
     const key = fc.stringMatching(/^\/[ab]{1,2}\/[a-c]{1,2}$/);
     const steps = fc.array(fc.tuple(key, fc.boolean()), { maxLength: 60 });
     const prefix = fc.constantFrom("/", "/a/", "/ab/", "/b", "/c/");
-    fc.assert(
+    await fc.assert(
       fc.property(steps, prefix, key, (changes, start, after) => {
         const keys = new SortedKeys();
         const expected = new Set<string>();

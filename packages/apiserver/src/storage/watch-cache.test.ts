@@ -1,6 +1,6 @@
 import { expiredError, type KubeObject } from "@sagong/api";
-import { anySignal, silentLogger, VirtualClock } from "@sagong/base";
-import fc from "fast-check";
+import { silentLogger, VirtualClock } from "@sagong/base";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { MemoryStorage } from "./memory-storage.js";
 import type { ListRequest, Storage, StorageEntry, StorageWatch, StoredList } from "./storage.js";
@@ -54,7 +54,7 @@ class FaultyStorage implements Storage {
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
     this.watches++;
     const broken = this.#breakWatches.signal;
-    const watch = this.inner.watch(prefix, version, anySignal([signal, broken]));
+    const watch = this.inner.watch(prefix, version, AbortSignal.any([signal, broken]));
     const error = this.watchError;
     async function* events() {
       if (error) throw error;
@@ -234,7 +234,7 @@ describe("WatchCache", () => {
   it("a watcher from any version sees exactly the later changes, in order", async () => {
     const step = fc.tuple(fc.constantFrom("a", "b", "c"), fc.boolean(), fc.boolean());
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
         const storage = new MemoryStorage();
         const { cache } = openCache(storage);
         await cache.list();
@@ -265,7 +265,7 @@ describe("WatchCache", () => {
     const value = fc.integer({ min: 0, max: 2 });
     const step = fc.tuple(fc.constantFrom("a", "b", "c", "d"), fc.option(value), fc.option(value));
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
         const storage = new MemoryStorage();
         const { cache } = openCache(storage);
         const read = vi.fn<(one: KubeObject) => string>(

@@ -8,7 +8,7 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, silentLogger, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { EtcdClient } from "@sagong/kv/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { readChangesInRange } from "../../src/history/follow-changes.js";
 import { History } from "../../src/history/history.js";
@@ -50,7 +50,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       });
       const programs = fc.array(operation, { minLength: 1, maxLength: 30 });
       await fc.assert(
-        fc.asyncProperty(programs, async (program) => {
+        fc.property(programs, async (program) => {
           await clear(fixture.client);
           const one = new HistoryHarness(fixture.client, 24 * HOUR_MS);
           for (const { name: object, data, isTurn } of program) {

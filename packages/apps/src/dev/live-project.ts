@@ -10,7 +10,7 @@ import {
   updatedFilesText,
   UPDATES_MAX,
 } from "@sagong/api/extensions";
-import { anySignal, errorText } from "@sagong/base";
+import { errorText } from "@sagong/base";
 import { aborted } from "@sagong/base/terminal";
 import { execInPod, type Manifest } from "@sagong/client/objects";
 import { errorLine, type Session } from "@sagong/client/session";
@@ -173,13 +173,13 @@ export class LiveProject {
   /** Waits for all services. Resolves with the number of failed services. */
   #waitForApp(): Promise<number> {
     const { app, timeoutMs, io } = this.#options;
-    const signal = anySignal([io.signal, this.#next.signal]);
+    const signal = AbortSignal.any([io.signal, this.#next.signal]);
     return app.wait({ timeoutMs, signal, isStrict: true, endsAtFailure: false });
   }
 
   /** Resolves with false if a change or the end of the command comes first. */
   async #waitForPods(): Promise<boolean> {
-    const signal = anySignal([this.#options.io.signal, this.#next.signal]);
+    const signal = AbortSignal.any([this.#options.io.signal, this.#next.signal]);
     await Promise.race([this.#options.podsWork, aborted(signal)]);
     return !signal.aborted;
   }
@@ -409,7 +409,7 @@ export class LiveProject {
 
   /** Resolves when there is something to deploy, or when the user stops the command. */
   #waitForChange(): Promise<void> {
-    return aborted(anySignal([this.#options.io.signal, this.#next.signal]));
+    return aborted(AbortSignal.any([this.#options.io.signal, this.#next.signal]));
   }
 }
 

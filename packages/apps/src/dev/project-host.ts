@@ -5,7 +5,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { anySignal } from "@sagong/base";
 import { type Io, withoutStyles } from "@sagong/base/terminal";
 import type { Manifest } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
@@ -148,7 +147,7 @@ export class ProjectHost {
     const { timeoutMs, isStrict } = request;
     const { live, services, template } = await this.start(request);
     const wait = { timeoutMs, isStrict, services, endsAtFailure: true };
-    const signals = anySignal([signal, this.#options.io.signal, this.#closing.signal]);
+    const signals = AbortSignal.any([signal, this.#options.io.signal, this.#closing.signal]);
     if ((await this.#app.wait({ ...wait, signal: signals })) > 0) return { isReady: false };
     const shortfall = live.findAppProblem();
     // The cause of a failing test should be printed before the test's output.
@@ -189,7 +188,7 @@ export class ProjectHost {
 
   async #startLive(request: UpRequest): Promise<LiveProject> {
     const { session, dataDir, cluster, mode, clock } = this.#options;
-    const signal = anySignal([this.#options.io.signal, this.#closing.signal]);
+    const signal = AbortSignal.any([this.#options.io.signal, this.#closing.signal]);
     const latestEnv = (): Io["env"] => (this.#request ?? request).env;
     const io = {
       ...this.#options.io,

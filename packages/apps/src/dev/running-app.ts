@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { PODS } from "@sagong/api";
 import { serviceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { anySignal, delay, errorText, hostAndPort } from "@sagong/base";
+import { delay, errorText, hostAndPort } from "@sagong/base";
 import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";
 import {
   createStabilityCheck,
@@ -187,7 +187,7 @@ export class RunningApp {
     endsAtFailure,
   }: AppWaitOptions): Promise<number> {
     const failed = new AbortController();
-    const signal = anySignal([outer, failed.signal]);
+    const signal = AbortSignal.any([outer, failed.signal]);
     const results = await Promise.all(
       this.#apps.map(async (app) => {
         try {

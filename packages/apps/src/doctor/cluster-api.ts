@@ -1,7 +1,6 @@
 /** Requests to the API server of a data folder's cluster. */
 import { join } from "node:path";
 import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/extensions";
-import { anySignal } from "@sagong/base";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
@@ -25,7 +24,7 @@ export async function readFromCluster(
     return await connection.json({
       method: "GET",
       path,
-      signal: anySignal([signal, late.signal]),
+      signal: AbortSignal.any([signal, late.signal]),
     });
   } catch (cause) {
     throw late.signal.aborted

@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { podCheckFailure, type PodCheckResult } from "@sagong/api/extensions";
-import { anySignal, type Clock, delay, errorText } from "@sagong/base";
+import { type Clock, delay, errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { firstNodeName, readTarget, type DoctorTargetOptions } from "./target.js";
 
@@ -40,7 +40,7 @@ const FRESH_CHECK_MS = 5_000;
 
 export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext): PodCheckWatch {
   const closing = new AbortController();
-  const signal = anySignal([closing.signal, context.io.signal]);
+  const signal = AbortSignal.any([closing.signal, context.io.signal]);
   let onReport: (() => void) | undefined;
   const first = new Promise<void>((resolve) => (onReport = resolve));
   const ended = reportPodCheck(options, { ...context, io: { ...context.io, signal } }, () =>
@@ -65,7 +65,7 @@ export function watchCachedThenFresh(
 ): PodCheckWatch {
   const first = watchPodCheck({ ...options, isFresh: false }, context);
   const closing = new AbortController();
-  const signal = anySignal([closing.signal, context.io.signal]);
+  const signal = AbortSignal.any([closing.signal, context.io.signal]);
   const second = Promise.all([first.ended, delay(context.clock, FRESH_CHECK_MS, signal)]).then(
     () =>
       signal.aborted

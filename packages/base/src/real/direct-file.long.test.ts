@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { assert } from "../assert.js";
 import { CHUNK_BYTES } from "./aligned-memory.js";
@@ -52,7 +52,7 @@ describe.skipIf(!supportsDirectIo())("DirectFile", () => {
     async (isDurable) => {
       const runs = fc.array(fc.array(length, { maxLength: 12 }), { minLength: 1, maxLength: 3 });
       await fc.assert(
-        fc.asyncProperty(runs, async (opened) => {
+        fc.property(runs, async (opened) => {
           writeFileSync(path, "");
           const parts: Uint8Array[] = [];
           let end = 0;

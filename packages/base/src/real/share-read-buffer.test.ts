@@ -48,7 +48,7 @@ describe("shareReadBuffer()", () => {
     accepted.unshift(accepted.read());
     shareReadBuffer(accepted);
     const parts: Buffer[] = [];
-    accepted.on("data", (part) => {
+    accepted.on("data", (part: Buffer) => {
       if (parts.push(part) % 3 !== 0) return;
       accepted.pause();
       setImmediate(() => accepted.resume());

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { qualifiedResource } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
-import { anySignal, isRecord } from "@sagong/base";
+import { isRecord } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import { findKubeconfig, kubeconfigPaths, RestConnection } from "@sagong/client/rest";
@@ -68,7 +68,7 @@ async function withSession(
   const config = findKubeconfig({ kubeconfig: typedKubeconfig(place, io), context, env: io.env });
   if (config.sshServers) return []; // ssh may ask questions, which a completion cannot show.
   const connection = new RestConnection(config, { isQuiet: true });
-  const signal = anySignal([io.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   const namespace = place.flags.get("--namespace")?.at(-1);
   try {
     return candidatesOf(

@@ -35,7 +35,7 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
     "Build an image from a folder, optionally on top of another image. All files in it belong to root.",
   examples: [
     "sagong image build-from-folder ./rootfs web:1 --cmd '/bin/web --port 80' --expose 80",
-    "sagong image build-from-folder ./app web:2 --from node:20 --at /app --workdir /app --cmd 'node main.js'",
+    "sagong image build-from-folder ./app web:2 --from node:26 --at /app --workdir /app --cmd 'node main.js'",
   ],
   declare: (program) =>
     program

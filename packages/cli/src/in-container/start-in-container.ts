@@ -1,5 +1,5 @@
 /** `sagong start` and `sagong stop` for a cluster in a container. */
-import { anySignal, browserPortOf } from "@sagong/base";
+import { browserPortOf } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type Io, sourceCommand, stopCommandText } from "@sagong/base/terminal";
 import {
@@ -90,7 +90,7 @@ async function followLogs(
 ): Promise<void> {
   const { engine, name } = cluster;
   const ended = new AbortController();
-  const signal = anySignal([io.signal, ended.signal]);
+  const signal = AbortSignal.any([io.signal, ended.signal]);
   const logs = engine.tryRun(["logs", "--follow", "--tail=0", name], { signal, show: io.err });
   try {
     const [code] = await Promise.all([engine.run(["wait", name], { signal }), logs]);

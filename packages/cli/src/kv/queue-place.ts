@@ -3,7 +3,7 @@
  * this way. The key is attached to a lease that is renewed while the command runs. The key
  * disappears when the lease ends.
  */
-import { anySignal, TaskGroup } from "@sagong/base";
+import { TaskGroup } from "@sagong/base";
 import { isEtcdError, Queue, type RangeResponse } from "@sagong/kv/client";
 import { KV_EXIT, KvError } from "./kv-error.js";
 import type { Session } from "./session.js";
@@ -38,7 +38,7 @@ export async function withQueueLock(
   const client = await session.client();
   const { id } = await client.leaseGrant({ ttl }, session.callOptions);
   const stop = new AbortController();
-  const ended = anySignal([stop.signal, signal]);
+  const ended = AbortSignal.any([stop.signal, signal]);
   const renewal = new TaskGroup(() => stop.abort());
   renewal.run("renew the lease", async () => {
     await client.leaseKeepAlive(id, ended);

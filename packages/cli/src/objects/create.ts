@@ -222,7 +222,7 @@ function showHelp(io: Io): void {
     .addOption(common.manifestFiles)
     .addHelpText(
       "after",
-      '\nExamples:\n  sagong create -f web.yaml\n  sagong create deployment web --image=node:20 --replicas=2 -- node server.js\n  sagong create configmap settings --from-literal=color=blue --dry-run=client -o yaml\n\nUse "sagong create <kind> --help" for the flags of a kind.',
+      '\nExamples:\n  sagong create -f web.yaml\n  sagong create deployment web --image=node:26 --replicas=2 -- node server.js\n  sagong create configmap settings --from-literal=color=blue --dry-run=client -o yaml\n\nUse "sagong create <kind> --help" for the flags of a kind.',
     );
   showCommands(program, GENERATORS);
 }

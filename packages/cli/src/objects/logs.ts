@@ -1,7 +1,7 @@
 /** `sagong logs`: prints the logs of containers, optionally following them. */
 import { isApiError, PODS, qualifiedResource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { anySignal, errorText } from "@sagong/base";
+import { errorText } from "@sagong/base";
 import {
   defaultContainer,
   findLogSources,
@@ -173,7 +173,7 @@ async function followSelectedPods(
 ): Promise<void> {
   const { calls, io, namespace } = session;
   const stop = new AbortController();
-  const signal = anySignal([session.signal, stop.signal]);
+  const signal = AbortSignal.any([session.signal, stop.signal]);
   const { container, allContainers } = flags;
   const follower = new LogFollower(session, {
     signal,

@@ -4,7 +4,6 @@
  */
 import { prettyJson } from "@sagong/api/codec";
 import { renderTemplate } from "@sagong/api/json-path";
-import { groupBy } from "@sagong/base";
 import { UnknownTypeError, yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { isTransient } from "@sagong/insight/state";
@@ -194,7 +193,7 @@ async function explainNamed(
     // If there are several objects, only those with problems are of interest.
     const shown = answers.filter(({ isWell }) => chosen.length === 1 || !isWell);
     // Similar pods in different namespaces have different causes.
-    const groups = [...groupBy(shown, ({ subject }) => subject?.namespace).values()]
+    const groups = [...Map.groupBy(shown, ({ subject }) => subject?.namespace).values()]
       .flatMap((found) => mergeSimilarAnswers(found))
       .map((one) => (flags.allNamespaces ? withOwnNamespace(one) : one));
     if (view)

@@ -74,8 +74,8 @@ async function importModule(path: string): Promise<object> {
     return (await import(pathToFileURL(resolve(path)).href)) as object; // A module is an object.
   } catch (error) {
     if (!hasCode(error, "ERR_UNKNOWN_FILE_EXTENSION")) throw error;
-    const expected = "expected Node.js 22.18 or later, or the compiled JavaScript";
-    throw new Error(`Node.js ${process.version} cannot load ${path}: ${expected}`, {
+    const expected = "expected a JavaScript or TypeScript module";
+    throw new Error(`Node.js cannot load ${path}: ${expected}`, {
       cause: error,
     });
   }

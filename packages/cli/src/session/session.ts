@@ -3,7 +3,7 @@
  * and kubeconfig, runs the command, and prints its error.
  */
 import { ApiError } from "@sagong/api";
-import { anySignal, quoteIfNeeded } from "@sagong/base";
+import { quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
   type Command,
@@ -163,7 +163,7 @@ async function connectAndRun<F>(
   const { openApiTunnel } = await import("@sagong/apps/servers"); // Most clusters need no ssh.
   const { ssh, access } = await openApiTunnel(config, io);
   try {
-    const signal = anySignal([io.signal, ssh.lost]);
+    const signal = AbortSignal.any([io.signal, ssh.lost]);
     return await runInSession(command, words, { config: access, flags, io: { ...io, signal } });
   } finally {
     await ssh.close();

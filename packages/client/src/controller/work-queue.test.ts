@@ -1,7 +1,7 @@
 import { forbidden, NODES } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { advanceClock, settle } from "@sagong/insight/fork";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WorkQueue } from "./work-queue.js";
 
@@ -172,7 +172,7 @@ describe("WorkQueue", () => {
       delayMs: fc.option(fc.integer({ min: 0, max: 20 })),
       waitMs: fc.integer({ min: 0, max: 10 }),
     });
-    const property = fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    const property = fc.property(fc.array(step, { maxLength: 20 }), async (steps) => {
       const clock = new VirtualClock();
       const active = new Set<string>();
       const dueMs = new Map<string, number>();

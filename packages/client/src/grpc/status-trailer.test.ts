@@ -1,14 +1,14 @@
 import { ApiError, invalid, notFound, REASON_CODES, type StatusReason } from "@sagong/api";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { apiErrorOf, STATUS_TRAILER, toRpcError } from "./status-trailer.js";
 
 const REASONS = Object.keys(REASON_CODES) as StatusReason[]; // The keys of this table.
 
 describe("toRpcError(), apiErrorOf()", () => {
-  it("apiErrorOf() recovers the original API error, for any text", () => {
-    fc.assert(
+  it("apiErrorOf() recovers the original API error, for any text", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...REASONS),
         fc.string({ unit: "grapheme", maxLength: 200 }),

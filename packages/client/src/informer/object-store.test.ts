@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { IndexDefinition } from "./object-index.js";
 import { ObjectStore } from "./object-store.js";
@@ -19,8 +19,8 @@ const step = fc.oneof(
 );
 
 describe("ObjectStore", () => {
-  it("index() matches a full scan after any changes (OI1)", () => {
-    fc.assert(
+  it("index() matches a full scan after any changes (OI1)", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.nat(30), (steps, askedAt) => {
         const store = new ObjectStore<ColouredItem>();
         for (const [i, one] of steps.entries()) {

@@ -14,7 +14,6 @@ import {
 } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { anySignal } from "@sagong/base";
 import { ConnectionError } from "../rest/connection-error.js";
 import {
   type Channels,
@@ -139,7 +138,7 @@ export class ApiCalls {
 
   /** Returns a client for the same server whose requests are also cancelled by this signal. */
   withSignal(signal: AbortSignal): ApiCalls {
-    return this.withOptions({ signal: anySignal([this.#options.signal, signal]) });
+    return this.withOptions({ signal: AbortSignal.any([this.#options.signal, signal]) });
   }
 
   /** Reports a client-side warning in the same way as a server warning. */

@@ -1,4 +1,4 @@
-import { anySignal, type Clock } from "@sagong/base";
+import { type Clock } from "@sagong/base";
 
 export interface Deadline {
   /** Aborted by the deadline or by the given signal, whichever comes first. */
@@ -16,7 +16,7 @@ export function startDeadline(
   const controller = new AbortController();
   const timer = clock.schedule(ms, () => controller.abort(new TimeoutError()));
   return {
-    signal: anySignal([signal, controller.signal]),
+    signal: AbortSignal.any([signal, controller.signal]),
     hasPassed: () => controller.signal.aborted,
     cancel: () => timer.cancel(),
   };

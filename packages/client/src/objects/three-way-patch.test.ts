@@ -1,7 +1,7 @@
 import { HTTP_ROUTES } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { strategicMergePatch } from "@sagong/api/patch";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { strategicTypeOf, threeWayPatch, type ThreeWayVersions } from "./three-way-patch.js";
 
@@ -195,8 +195,8 @@ describe("threeWayPatch() and strategicMergePatch()", () => {
     { requiredKeys: [] },
   );
 
-  it("converge on the manifest, after which the patch is empty", () => {
-    fc.assert(
+  it("converge on the manifest, after which the patch is empty", async () => {
+    await fc.assert(
       fc.property(spec, spec, spec, (original, modified, current) => {
         const patch = podPatch({ original, modified, current }) ?? {};
         const document = strategicMergePatch(schema, POD_SPEC, { document: current, patch });
@@ -206,8 +206,8 @@ describe("threeWayPatch() and strategicMergePatch()", () => {
     );
   });
 
-  it("make the live object equal the manifest if there is no other writer", () => {
-    fc.assert(
+  it("make the live object equal the manifest if there is no other writer", async () => {
+    await fc.assert(
       fc.property(spec, spec, (original, modified) => {
         const patch = podPatch({ original, modified, current: original }) ?? {};
         const document = strategicMergePatch(schema, POD_SPEC, { document: original, patch });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.js";
@@ -42,7 +42,7 @@ describe("yamlText()", () => {
     );
   });
 
-  it("writes text that YAML 1.1 and 1.2 parsers read as the same value", () => {
+  it("writes text that YAML 1.1 and 1.2 parsers read as the same value", async () => {
     const misread = fc.constantFrom(
       "y",
       "off",
@@ -68,7 +68,7 @@ describe("yamlText()", () => {
         fc.array(misread),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(json, (value) => {
         for (const version of ["1.1", "1.2"] as const) {
           expect(parse(yamlText(value), { version, merge: false })).toEqual(value);

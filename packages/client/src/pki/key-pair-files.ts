@@ -3,7 +3,6 @@ import {
   createPrivateKey,
   generateKeyPairSync,
   type KeyObject,
-  type KeyPairKeyObjectResult,
   X509Certificate,
 } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -22,7 +21,7 @@ export class PkiError extends Error {
   override readonly name: string = "PkiError";
 }
 
-export function generateKeys(): KeyPairKeyObjectResult {
+export function generateKeys(): Record<"publicKey" | "privateKey", KeyObject> {
   return generateKeyPairSync("ec", { namedCurve: "P-256" });
 }
 

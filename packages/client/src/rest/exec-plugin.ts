@@ -7,7 +7,7 @@ import { spawn } from "node:child_process";
 import { delimiter, isAbsolute } from "node:path";
 import { createSecureContext } from "node:tls";
 import { parseKubernetesYaml } from "@sagong/api/codec";
-import { anySignal, type Clock, errorText, untilAborted } from "@sagong/base";
+import { type Clock, errorText, untilAborted } from "@sagong/base";
 import { findExecutable, readStream, realClock } from "@sagong/base/real";
 import { isTerminalFree, type StatusLine, waitForExit, withTerminal } from "@sagong/base/terminal";
 import { SignInError } from "./connection-error.js";
@@ -95,7 +95,7 @@ export class ExecPlugin {
       const tooLarge = (): Error => new Error(`its output is over ${OUTPUT_BYTES_MAX} bytes`);
       const [output, code] = await untilAborted(
         Promise.all([readStream(child.stdout, OUTPUT_BYTES_MAX, tooLarge), waitForExit(child)]),
-        anySignal([this.#signal, timeout.signal]),
+        AbortSignal.any([this.#signal, timeout.signal]),
       );
       if (code !== 0) throw new Error(`it failed with exit code ${code}`);
       return output.toString("utf8");

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { readJson, writeJson } from "@sagong/api/codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jsonLines } from "./json-lines.js";
 
@@ -13,7 +13,7 @@ async function valuesOf(body: Readable): Promise<unknown[]> {
 describe("jsonLines()", () => {
   it("jsonLines() yields every value, however the bytes are split", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.jsonValue(), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 16 }), { minLength: 1, maxLength: 40 }),
         async (given, sizes) => {

@@ -16,7 +16,7 @@ import { createGunzip } from "node:zlib";
 import { ApiError } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { anySignal, delay, errorText, hasCode, untilAborted } from "@sagong/base";
+import { delay, errorText, hasCode, untilAborted } from "@sagong/base";
 import { readStream, realClock } from "@sagong/base/real";
 import type { WebSocket } from "ws";
 import type { ServingKeyPair } from "../current-certificate.js";
@@ -233,7 +233,10 @@ export class RestConnection {
       const waitMs = retries < MAX_RETRIES ? retryDelayMs(request, response) : undefined;
       if (waitMs === undefined) return response;
       response.resume();
-      const signal = anySignal([this.#closing.signal, ...(request.signal ? [request.signal] : [])]);
+      const signal = AbortSignal.any([
+        this.#closing.signal,
+        ...(request.signal ? [request.signal] : []),
+      ]);
       await delay(realClock(), waitMs, signal);
     }
   }

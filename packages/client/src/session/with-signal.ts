@@ -1,9 +1,8 @@
-import { anySignal } from "@sagong/base";
 import type { Session } from "./open-session.js";
 
 /** The same session, whose requests and waits also end with this signal. */
 export function withSignal(session: Session, more: AbortSignal): Session {
-  const signal = anySignal([session.signal, more]);
+  const signal = AbortSignal.any([session.signal, more]);
   return {
     ...session,
     signal,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Health } from "../protocol/table.js";
 import { TableView, type ViewedRow, type ViewQuery } from "./table-view.js";
@@ -64,7 +64,7 @@ describe("TableView", () => {
     expect([names(view), view.troubled]).toEqual([["c"], 1]);
   });
 
-  it("matches a full sort after each incremental change", () => {
+  it("matches a full sort after each incremental change", async () => {
     const change = fc.record({
       name: fc.integer({ min: 0, max: 30 }).map((number) => `pod-${number}`),
       restarts: fc.option(fc.integer({ min: 0, max: 3 }), { nil: undefined }),
@@ -75,7 +75,7 @@ describe("TableView", () => {
       isTroubleOnly: fc.boolean(),
       sort: fc.constantFrom(undefined, { column: "Restarts", isDescending: true }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(change, { maxLength: 20 })), query, (rounds, wanted) => {
         const view = new TableView(wanted, COLUMNS);
         const objects = new Map<string, ViewedRow>();

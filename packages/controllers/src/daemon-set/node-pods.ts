@@ -1,7 +1,7 @@
 /** Groups the pods of a daemon set by the node that they belong to. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { compareText, groupBy } from "@sagong/base";
+import { compareText } from "@sagong/base";
 import { HASH_LABEL, type NodePlacement } from "./placement.js";
 import { nodeNameOf } from "./placement.js";
 
@@ -20,7 +20,7 @@ export function podsByNode(
   pods: readonly Stored<Pod>[],
   placementOn: (node: Node) => NodePlacement,
 ): readonly NodePods[] {
-  const byName = groupBy(pods.toSorted(byAge), (pod) => nodeNameOf(pod) ?? "");
+  const byName = Map.groupBy(pods.toSorted(byAge), (pod) => nodeNameOf(pod) ?? "");
   return nodes.map((node) => {
     const { name = "" } = node.metadata;
     return { name, pods: byName.get(name) ?? [], ...placementOn(node) };

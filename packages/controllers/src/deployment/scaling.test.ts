@@ -1,7 +1,7 @@
 import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { resolveFenceposts, type ScalingPlan, sizeOf } from "./replica-set-sizes.js";
 import { DESIRED_ANNOTATION, findNewReplicaSet, MAX_ANNOTATION } from "./new-replica-set.js";
@@ -145,7 +145,7 @@ describe("scale()", () => {
     expect(sizes(scale(at(3), { fresh, old }))).toEqual({ "rs-1": 0 });
   });
 
-  it("keeps the total at replicas + maxSurge, and scales all sets in one direction, never below 0", () => {
+  it("keeps the total at replicas + maxSurge, and scales all sets in one direction, never below 0", async () => {
     const counts = fc.record({ size: fc.integer({ min: 1, max: 40 }), max: fc.option(fc.nat(60)) });
     const property = fc.property(
       fc.array(counts, { minLength: 2, maxLength: 5 }),
@@ -167,7 +167,7 @@ describe("scale()", () => {
         for (const size of scaled.values()) expect(size).toBeGreaterThanOrEqual(0);
       },
     );
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 });
 
@@ -312,7 +312,7 @@ describe("rolloutRolling()", () => {
   );
   const steps = fc.array(fc.tuple(step, fc.nat(4)), { maxLength: 60, size: "max" });
 
-  it("RU1 RU2: always respects maxSurge and maxUnavailable, and finishes", () => {
+  it("RU1 RU2: always respects maxSurge and maxUnavailable, and finishes", async () => {
     const property = fc.property(shape, steps, (wanted, chosen) => {
       const rollout = new Rollout(wanted);
       const { maxSurge, maxUnavailable } = resolveFenceposts(deployment(wanted));
@@ -343,7 +343,7 @@ describe("rolloutRolling()", () => {
         }
       }
     });
-    fc.assert(property, { numRuns: 250 });
+    await fc.assert(property, { numRuns: 250 });
   });
 
   it("removes unhealthy old pods even if no new pod is available", () => {

@@ -6,7 +6,7 @@ import type { Node, Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { parseQuantity } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
-import { compareText, groupBy } from "@sagong/base";
+import { compareText } from "@sagong/base";
 import { zoneOf } from "./plan.js";
 
 /** An endpoint may get this many times the average load. */
@@ -47,7 +47,7 @@ export function balanceZones(
 ): BalancedSlices {
   const zones = new Map<Endpoint, string>();
   const faults: string[] = [];
-  for (const [family, own] of groupBy(slices, ({ addressType }) => addressType)) {
+  for (const [family, own] of Map.groupBy(slices, ({ addressType }) => addressType)) {
     const ready = own.flatMap(({ endpoints }) => endpoints).filter((one) => one.conditions?.ready);
     const shares = assignEndpoints(ready, nodes);
     if (typeof shares === "string") faults.push(`${shares}, addressType: ${family}`);
@@ -73,7 +73,7 @@ function assignEndpoints(
   const clients = nodes.filter((node) => clientCpuOf(node) !== undefined);
   const unknown = clients.find((node) => !zoneOf(node) || clientCpuOf(node) === 0);
   if (unknown) return `The node ${unknown.metadata.name} has no zone or no allocatable CPU`;
-  const byZone = groupBy(clients, (node) => zoneOf(node) ?? "");
+  const byZone = Map.groupBy(clients, (node) => zoneOf(node) ?? "");
   if (byZone.size < 2) return "Fewer than two zones have ready nodes outside the control plane";
   if (ready.some(({ zone }) => !zone)) return "An endpoint has no zone";
   const cpuOf = (some: readonly Node[]): number =>

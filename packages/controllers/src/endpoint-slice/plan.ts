@@ -7,7 +7,7 @@ import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
 import { isReady, portsOf, withTriggerTime } from "@sagong/api/types";
-import { groupBy, hashText } from "@sagong/base";
+import { hashText } from "@sagong/base";
 import { controllerRef } from "@sagong/client/controller";
 import { familiesOf } from "./families.js";
 import { hintsOf } from "./hints.js";
@@ -64,7 +64,7 @@ function slicesOfFamily(
   { pods, nodeOf, present = [] }: EndpointSources,
 ): readonly EndpointSlice[] {
   // Pods whose named ports have different numbers need separate slices.
-  const byPorts = groupBy(pods, (pod) => JSON.stringify(portsOf(service, pod)));
+  const byPorts = Map.groupBy(pods, (pod) => JSON.stringify(portsOf(service, pod)));
   if (byPorts.size === 0) byPorts.set(JSON.stringify(portsOf(service, undefined)), []);
   const places = [...byPorts.values()].flatMap((group) => {
     const ports = portsOf(service, group[0]);

@@ -6,7 +6,6 @@
  */
 import { type KubeObject, NODES, PODS, type Resource, SECRETS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { groupBy } from "@sagong/base";
 import { inspectCertificate } from "../inquiry/inspect-certificate.js";
 import { type Answer, nameOf } from "../why/answer.js";
 import { explainAll } from "../why/explain-all.js";
@@ -77,7 +76,7 @@ export class ForkExplainer {
    * only one of them is checked.
    */
   async explain(resource: Resource, objects: readonly Stored[]): Promise<readonly Answer[]> {
-    const groups = [...groupBy(objects, groupingKeyOf).values()];
+    const groups = [...Map.groupBy(objects, groupingKeyOf).values()];
     const answers = await this.#gather((facts) =>
       groups.flatMap(([first, ...others]) => {
         const answer = first && explain(facts, resource, first);

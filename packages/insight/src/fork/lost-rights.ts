@@ -16,7 +16,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { hasEnded } from "@sagong/api/types";
 import { findUncoveredRules, RbacPolicy } from "@sagong/apiserver";
-import { assertDefined, groupBy } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { accountOf } from "../why/access/explain-account.js";
 import { type Answer, formatList, problemAnswer } from "../why/answer.js";
@@ -74,7 +74,7 @@ export async function explainLostRights(
   ]);
   // An unreadable binding may grant the same rights.
   const isGuess = RBAC.some(({ resource }) => unseen.includes(resource));
-  return [...groupBy(pods, (pod) => keyText(accountOf(pod))).values()].flatMap((users) => {
+  return [...Map.groupBy(pods, (pod) => keyText(accountOf(pod))).values()].flatMap((users) => {
     const account = accountOf(assertDefined(users[0], "a group has a pod"));
     const lost = describeLostRights(accountUser(account), before, after);
     if (lost.length === 0) return [];

@@ -12,7 +12,6 @@ import {
 } from "@sagong/api";
 import { RESTART_ON_CHANGE, WAIT_FOR } from "@sagong/api/extensions";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
-import { groupBy } from "@sagong/base";
 import { referencesOf } from "../references/references-of.js";
 import {
   type ClusterCopy,
@@ -92,7 +91,7 @@ function setAside(copy: ClusterCopy, targets: readonly ChangeTarget[]): NarrowCo
     const isOrphan = ownerReferences.some(({ uid }) => isAside({ metadata: { ...metadata, uid } }));
     return isOrphan ? { ...object, metadata } : object;
   };
-  const split = copy.objects.map((one) => ({ one, sides: groupBy(one.items, isAside) }));
+  const split = copy.objects.map((one) => ({ one, sides: Map.groupBy(one.items, isAside) }));
   return {
     ...copy,
     objects: split.map(({ one, sides }) => ({

@@ -2,7 +2,6 @@
 import { PODS, type Stored } from "@sagong/api";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { groupBy } from "@sagong/base";
 import type { Answer } from "../why/answer.js";
 import type { Facts } from "../why/facts.js";
 import { endedWithNode, explainContainer } from "../why/pods/explain-container.js";
@@ -20,7 +19,7 @@ export function findCrashes(facts: Facts, namespace: string): readonly Problem[]
       !hasEnded(pod) &&
       pod.status?.containerStatuses?.some((status) => hasCrashed(status, facts.nowMs)),
   );
-  const byWorkload = groupBy(crashed, (pod) => podTemplate(facts, pod)?.workload.metadata.name);
+  const byWorkload = Map.groupBy(crashed, (pod) => podTemplate(facts, pod)?.workload.metadata.name);
   return [...byWorkload].flatMap(([name, pods]) => {
     if (name === undefined) return [];
     const [answer] = pods.flatMap((pod) => explainCrashes(facts, pod));

@@ -4,7 +4,7 @@ import type { DaemonSet, Deployment } from "@sagong/api/gen/apps-v1";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
-import { compareText, groupBy } from "@sagong/base";
+import { compareText } from "@sagong/base";
 import { type ObjectState, stateRank } from "../state/row-state.js";
 import type { AnswerSubject } from "../why/answer.js";
 import { ingressUrl, type LocalPorts } from "./ingress-urls.js";
@@ -54,7 +54,7 @@ export function groupApps(
   verdicts: Verdicts,
   localPorts: LocalPorts,
 ): readonly App[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     objects,
     ({ object }) => `${object.metadata.namespace} ${appName(object)}`,
   );

@@ -1,7 +1,6 @@
 /** The latest changes by people and programs, each in one line. */
 import { isApiError, qualifiedResource } from "@sagong/api";
 import { EXPIRE_IMAGES, KEPT_IMAGES, RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
-import { groupBy } from "@sagong/base";
 import {
   ObjectError,
   type ObjectSession,
@@ -39,7 +38,7 @@ export async function readLatestChanges(
     const limit = releases.length > 0 ? RELEASE_CHANGES_MAX : query.limit;
     const { changes } = await readRecentChanges(session.calls, { ...query, limit });
     const shown = changes.filter((one) => !onlyKeepsImages(one));
-    const groups = groupBy(shown, (one) => releaseOf(one, releases) ?? one);
+    const groups = Map.groupBy(shown, (one) => releaseOf(one, releases) ?? one);
     return [...groups]
       .slice(0, query.limit)
       .flatMap(([key, group]) => ("number" in key ? summarizeRelease(key, group) : summarize(key)));

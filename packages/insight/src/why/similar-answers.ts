@@ -1,5 +1,4 @@
 /** Merges the answers about similar objects, so that ten pods with one problem are shown once. Pure. */
-import { groupBy } from "@sagong/base";
 import { type Answer, restartsText } from "./answer.js";
 
 const RESTARTS = new RegExp(`${restartsText(1)}|${restartsText("[0-9]+")}`, "g");
@@ -9,7 +8,7 @@ const RESTARTS = new RegExp(`${restartsText(1)}|${restartsText("[0-9]+")}`, "g")
  * objects.
  */
 export function mergeSimilarAnswers(answers: readonly Answer[]): readonly Answer[] {
-  return [...groupBy(answers, mergeKeyOf).values()].flatMap(([first, ...others]) => {
+  return [...Map.groupBy(answers, mergeKeyOf).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     return withAlike(
       first,

@@ -1,6 +1,6 @@
 import { assertDefined, decodeUtf8, equalBytes, VirtualClock } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
 import { Lessor } from "../lease/lessor.js";
@@ -78,8 +78,8 @@ describe("openRange()", () => {
     maxCreateRevision: bound,
   });
 
-  it("returns the same result as range() for any request", () => {
-    fc.assert(
+  it("returns the same result as range() for any request", async () => {
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 25, size: "max" }),
         asked,

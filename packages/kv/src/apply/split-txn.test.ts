@@ -1,5 +1,5 @@
 /** Tests that a transaction split around hidden keys answers as if those keys did not exist. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   DeleteRangeRequest,
@@ -66,8 +66,8 @@ describe("a Range around hidden keys", () => {
     maxCreateRevision: fc.constantFrom(0, 0, 9),
   });
 
-  it("returns the same result as a plain request, in a read-only txn and in a write txn", () => {
-    fc.assert(
+  it("returns the same result as a plain request, in a read-only txn and in a write txn", async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), asked, (changes, fields) => {
         const fixture = new StateFixture();
         for (const { key: name, value, isDelete } of changes) {

@@ -2,7 +2,7 @@
  * Tests user permissions through the applier, which makes the final check. Tests for a permission
  * bypass are named after etcd's security advisory.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { StoreError } from "../errors/store-error.js";
@@ -234,7 +234,7 @@ describe("Authorization", () => {
     );
   });
 
-  it("makes the same decisions as a simple list of grants, for any users, ranges and requests", () => {
+  it("makes the same decisions as a simple list of grants, for any users, ranges and requests", async () => {
     const key = fc.constantFrom("a", "b", "c", "d", "e");
     const end = fc.constantFrom("", "b", "c", "d", "e", "f", "\0");
     const grant = fc.record({ type: fc.nat(2), key, end });
@@ -244,7 +244,7 @@ describe("Authorization", () => {
       kind: fc.constantFrom("range", "put", "deleteRange"),
       prevKv: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(grant, { maxLength: 5 }), fc.array(request), (grants, requests) => {
         // Granting the same range again replaces its permission type.
         const valid = [

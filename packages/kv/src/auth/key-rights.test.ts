@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { PermissionType } from "../gen/auth.js";
@@ -15,12 +15,12 @@ const edgesIn = ({ start, end }: KeyRange): string[] =>
   EDGES.filter((key) => key >= start && (end === undefined || key < end));
 
 describe("KeySpans", () => {
-  it("covers() is true if the spans contain every possible key of the range", () => {
+  it("covers() is true if the spans contain every possible key of the range", async () => {
     const range = fc
       .tuple(fc.constantFrom(...KEYS), fc.constantFrom("", "\0", ...KEYS))
       .map(([key, end]) => keyRange(key, end))
       .filter(({ start, end }) => end === undefined || start < end);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(range, { maxLength: 6 }), range, (ranges, asked) => {
         const open = new Set(ranges.flatMap(edgesIn));
         const isOpen = edgesIn(asked).every((key) => open.has(key));

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { DatabaseFile } from "./databases.js";
 import { nodeDatabaseFiles } from "./node-database-files.js";
@@ -30,7 +30,7 @@ describe("nodeDatabaseFiles()", () => {
     });
     const runs = fc.array(fc.array(write, { maxLength: 6 }), { minLength: 1, maxLength: 3 });
     await fc.assert(
-      fc.asyncProperty(runs, async (opened) => {
+      fc.property(runs, async (opened) => {
         const files = nodeDatabaseFiles(dir);
         await files.remove("one");
         let file = await files.create("one");

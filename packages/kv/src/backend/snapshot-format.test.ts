@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
 
@@ -33,7 +33,7 @@ describe("encodeImage() and decodeImage()", () => {
   it("round-trip every pair, however the bytes are split into chunks", async () => {
     const bytes = fc.uint8Array({ maxLength: 300 });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.array(fc.tuple(bytes, bytes), { maxLength: 20 }), { maxLength: 5 }),
         fc.integer({ min: 1, max: 700 }),
         async (batches, size) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { REQUEST_TYPES, type RequestKind } from "../apply/request-types.js";
 import { PutRequest } from "../gen/rpc.js";
@@ -32,13 +32,13 @@ describe("encodeBatch()", () => {
     });
   });
 
-  it("writes bodies of any length", () => {
+  it("writes bodies of any length", async () => {
     const lengths = fc.oneof(
       fc.nat(300),
       fc.integer({ min: 16_300, max: 16_500 }),
       fc.integer({ min: 2_097_000, max: 2_097_300 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(lengths, { maxLength: 4 }), (sizes) => {
         const puts = sizes.map((size) => PutRequest.create({ value: new Uint8Array(size) }));
         const requests = puts.map((put) => ({

@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SequenceTable } from "./sequence-table.js";
 
 describe("SequenceTable", () => {
-  it("behaves like a map with increasing keys, for any order of removal", () => {
+  it("behaves like a map with increasing keys, for any order of removal", async () => {
     const step = fc.oneof(
       fc.record({ add: fc.integer({ min: 1, max: 3_000 }) }),
       fc.record({ take: fc.nat(4_000), times: fc.integer({ min: 1, max: 3_000 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const table = new SequenceTable<string>(100);
         const model = new Map<number, string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FairQueue } from "./fair-queue.js";
 
@@ -12,9 +12,9 @@ function next<T>(queue: FairQueue<T>, costOf: (item: T) => number): T | undefine
 }
 
 describe("FairQueue", () => {
-  it("serves each item once, and the items of one path in their order", () => {
+  it("serves each item once, and the items of one path in their order", async () => {
     const push = fc.record({ client: fc.nat(2), flow: fc.nat(2), cost });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.option(push, { freq: 3 }), { size: "medium" }), (steps) => {
         const queue = new FairQueue<{ path: string; id: number; cost: number }>();
         const waiting = new Map<string, number[]>();
@@ -35,9 +35,9 @@ describe("FairQueue", () => {
     );
   });
 
-  it("gives busy clients the same cost, whatever their connections and the sizes of their items", () => {
+  it("gives busy clients the same cost, whatever their connections and the sizes of their items", async () => {
     const client = fc.record({ connections: fc.integer({ min: 1, max: 30 }), cost });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(client, { minLength: 2, maxLength: 5 }), (shapes) => {
         const clients = shapes.map((shape) => ({ ...shape, used: 0 }));
         const queue = new FairQueue<() => number>();

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { lstat, unlink } from "node:fs/promises";
 import { connect } from "node:net";
-import { errorText, groupBy, hasCode, hostAndPort } from "@sagong/base";
+import { errorText, hasCode, hostAndPort } from "@sagong/base";
 import {
   createServer,
   type HttpHandler,
@@ -86,7 +86,7 @@ export async function listen(options: ListenerOptions): Promise<Listener> {
 }
 
 function groupByAddress(urls: readonly StoreUrl[]): readonly (readonly StoreUrl[])[] {
-  const found = groupBy(urls, (url) => url.path ?? `${url.host} ${url.port}`);
+  const found = Map.groupBy(urls, (url) => url.path ?? `${url.host} ${url.port}`);
   return [...found.values()];
 }
 

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { range } from "../apply/range.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
@@ -71,8 +71,8 @@ describe("MvccStore", () => {
     expect(fixture.compact(9)).toMatchObject({ error: { code: "futureRevision" } });
   });
 
-  it("returns the same data at every retained revision as a simple reference model", () => {
-    fc.assert(
+  it("returns the same data at every retained revision as a simple reference model", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const fixture = new StateFixture();
         const states = new Map<number, string[]>();
@@ -93,8 +93,8 @@ describe("MvccStore", () => {
     );
   });
 
-  it("computes the same hash before and after the clean-up, and after a restart", () => {
-    fc.assert(
+  it("computes the same hash before and after the clean-up, and after a restart", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const [eager, lazy] = [new StateFixture(), new StateFixture()];
         for (const one of steps) {

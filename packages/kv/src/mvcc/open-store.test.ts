@@ -1,5 +1,5 @@
 import { assertDefined, decodeUtf8, fromHex } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { range } from "../apply/range.js";
 import { AppliedMark } from "../gen/store.js";
@@ -303,8 +303,8 @@ describe("a crash", () => {
     { weight: 1, arbitrary: fc.constant("restart" as const) },
   );
 
-  it("at any point of a clean-up keeps the last written state", () => {
-    fc.assert(
+  it("at any point of a clean-up keeps the last written state", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         let fixture = new StateFixture();
         fixture.backend.isGathering = true;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type CachedItem, PageCache } from "./page-cache.js";
 
@@ -38,7 +38,7 @@ describe("PageCache", () => {
     expect(KEYS.filter((key) => cache.get(key))).toEqual([0, 2, 3]);
   });
 
-  it("holds the same items as a queue with second turns", () => {
+  it("holds the same items as a queue with second turns", async () => {
     const step = fc.record({
       kind: fc.constantFrom("set", "set", "set", "get", "get", "delete", "deleteLarger"),
       key: fc.constantFrom(...KEYS),
@@ -65,6 +65,6 @@ describe("PageCache", () => {
       for (const key of KEYS) get(key);
       expect(answers.filter(([actual, expected]) => actual !== expected)).toEqual([]);
     });
-    fc.assert(property, { numRuns: 60 });
+    await fc.assert(property, { numRuns: 60 });
   });
 });

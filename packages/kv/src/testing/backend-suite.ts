@@ -1,6 +1,6 @@
 /** Tests that every `Backend` must pass. `name` is the name of the backend, and `create` returns an empty one. */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Backend } from "../mvcc/backend.js";
 import { blockKey } from "../mvcc/revision.js";
@@ -92,7 +92,7 @@ export function backendSuite(name: string, create: () => Promise<BackendFixture>
     test("behaves like a map through any sequence of writes and commits", async (fixture) => {
       const { backend } = fixture;
       const model = new Map<string, string>();
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
           for (const one of steps) {
             if (one.kind === "commit") backend.commit();

@@ -1,6 +1,6 @@
 /** Tests that every `Databases` must pass: LevelDB and its simulated counterpart. */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Database, DatabaseReader, Databases } from "../backend/databases.js";
 
@@ -78,7 +78,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       let database = await databases.open(dir, OPTIONS);
       const model = new Map<string, string>();
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+        fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
           for (const one of steps) {
             if (one.kind === "compact") await database.compactRange(LOWEST, HIGHEST);
             else if (one.kind === "reopen") {

@@ -1,5 +1,5 @@
 import { concatBytes, encodeUtf8, equalBytes } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventType, KeyValue } from "../gen/kv.js";
 import { WatchResponse } from "../gen/rpc.js";
@@ -17,13 +17,13 @@ const change = (key: string, size: number, type: number = EventType.PUT): Change
 };
 
 describe("EventBlock", () => {
-  it("matches the generated codec byte for byte", () => {
+  it("matches the generated codec byte for byte", async () => {
     const one = fc.record({
       size: fc.oneof(fc.nat(300), fc.constantFrom(16_300, 16_384, 70_000)),
       isDelete: fc.boolean(),
       before: fc.option(fc.nat(200), { nil: undefined }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(one, { minLength: 1, maxLength: 5 }), (events) => {
         const changes = events.map(({ size, isDelete }, i) =>
           change(`k${i}`, size, isDelete ? EventType.DELETE : EventType.PUT),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { contains, type KeyRange } from "../mvcc/key-range.js";
 import { IntervalTree } from "./interval-tree.js";
@@ -20,11 +20,11 @@ describe("IntervalTree", () => {
     expect(tree.get({ start: "a", end: "b" })).toBe(1);
   });
 
-  it("matches a linear scan after any inserts and deletes", () => {
+  it("matches a linear scan after any inserts and deletes", async () => {
     const key = fc.string({ unit: fc.constantFrom("a", "b", "c"), maxLength: 3 });
     const range = fc.record({ start: key, end: fc.option(key, { nil: undefined }) });
     const step = fc.record({ range, isDelete: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: "max" }), fc.array(key), (steps, keys) => {
         const tree = new IntervalTree<string>();
         const plain = new Map<string, KeyRange>();

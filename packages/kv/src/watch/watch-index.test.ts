@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
@@ -35,7 +35,7 @@ function findWatchers(index: WatchIndex, keys: readonly string[]): Map<Watcher, 
 }
 
 describe("WatchIndex", () => {
-  it("matches a linear scan of watchers after any additions and removals", () => {
+  it("matches a linear scan of watchers after any additions and removals", async () => {
     const key = fc.constantFrom("a", "b", "c");
     const range = fc.oneof(
       key.map((start) => ({ start, end: `${start}\0` })),
@@ -45,7 +45,7 @@ describe("WatchIndex", () => {
       { weight: 2, arbitrary: fc.record({ range, prevKv: fc.boolean() }) },
       { weight: 1, arbitrary: fc.record({ gone: fc.nat() }) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 60, size: "max" }),
         fc.array(key, { maxLength: 3 }),

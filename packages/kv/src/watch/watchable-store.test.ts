@@ -1,5 +1,5 @@
 import { decodeUtf8, encodeUtf8, VirtualClock } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { EventType } from "../gen/kv.js";
 import type { Event } from "../gen/kv.js";
@@ -318,7 +318,7 @@ describe("WatchableStore", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("matches a scan of all changes for any mix of writes, slow sinks and snapshots", () => {
+  it("matches a scan of all changes for any mix of writes, slow sinks and snapshots", async () => {
     const key = fc.constantFrom("a", "aa", "ab", "b", "c");
     const range = fc.oneof(
       key.map((start) => ({ start, end: `${start}\0` })),
@@ -358,7 +358,7 @@ describe("WatchableStore", () => {
       { weight: 1, arbitrary: cancel },
       { weight: 3, arbitrary: other },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 120, size: "max" }), limits, (actions, some) => {
         const clock = new VirtualClock();
         const monotonicMs = (): number => {

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { decode, encode } from "dns-packet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { RCODE } from "./query.js";
 import { Responder } from "./responder.js";
@@ -52,7 +52,7 @@ it("Responder answers arbitrary bytes with a valid message or not at all", async
       return message;
     });
   const anything = fc.uint8Array({ maxLength: 80 }).map((bytes) => Buffer.from(bytes));
-  await fc.assert(fc.asyncProperty(fc.oneof(damaged, anything), check), { numRuns: 500 });
+  await fc.assert(fc.property(fc.oneof(damaged, anything), check), { numRuns: 500 });
 });
 
 it("Responder returns SERVFAIL, not NXDOMAIN, until it has synced", async () => {

@@ -115,7 +115,7 @@ async function startTcpUpstream(answer: (query: Packet) => Packet): Promise<Sock
   const server = createServer((socket) => {
     const frames = new MessageFrameDecoder();
     socket.on("error", () => {}); // The client is gone after it got its response.
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       for (const message of frames.take(chunk)) {
         const { id, questions } = decode(message);
         const reply = { type: "response" as const, id, questions, ...answer({ questions }) };

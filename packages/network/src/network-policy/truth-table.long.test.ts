@@ -1,6 +1,6 @@
 import type { NetworkPolicySpec } from "@sagong/api/gen/networking-v1";
 import { canCreateNetworkNamespaces } from "@sagong/base/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PolicyTable } from "./nftables/enforce-policies.js";
 import { evaluatePolicies } from "./plan/predict-decision.js";
@@ -367,7 +367,7 @@ describe.skipIf(!canCreateNetworkNamespaces())(
           Object.values(network.addressesOf(place)).map((address) => [address, place]),
         ),
       );
-      const worlds = fc.sample(world, { seed: 1, numRuns: 8 });
+      const worlds = await fc.sample(world, { seed: 1, numRuns: 8 });
       for (const part of [worlds.slice(0, 4), worlds.slice(4)]) {
         const clusters = part.map((one, i) => clusterStateForCase(i, one));
         for (const [i, { pods, namespaces }] of clusters.entries()) {

@@ -13,7 +13,7 @@ import {
   type Stored,
   type WatchEvent,
 } from "@sagong/api";
-import { anySignal, type Clock, delay } from "@sagong/base";
+import { type Clock, delay } from "@sagong/base";
 import {
   type AnyOptions,
   type Forward,
@@ -63,7 +63,7 @@ export class FaultyClient extends InterceptingClient implements ObjectClient {
     options?: WatchOptions,
   ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { client, clock, faults, crashed } = this.#options;
-    const signal = anySignal([crashed, ...(options?.signal ? [options.signal] : [])]);
+    const signal = AbortSignal.any([crashed, ...(options?.signal ? [options.signal] : [])]);
     for await (const event of client.watch(resource, { ...options, signal })) {
       const lateMs = event.type === "BOOKMARK" ? 0 : faults.delayMs(STALE_MS);
       if (lateMs > 0) await delay(clock, lateMs);

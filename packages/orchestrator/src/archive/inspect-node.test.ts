@@ -8,7 +8,7 @@ const OTHER = process.arch === "x64" ? { arch: "arm64", code: 183 } : { arch: "x
 const [HEADERS, DYNAMIC, NAMES, ADDRESS] = [64, 256, 512, 0x40_00_00];
 
 /** Writes a fake Node binary for another processor. The file contains only headers. */
-function writeNode(libraries: readonly string[], major = 24): string {
+function writeNode(libraries: readonly string[], major = 26): string {
   const dir = mkdtempSync(join(tmpdir(), "sagong-node-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const file = Buffer.alloc(1_024);
@@ -35,7 +35,7 @@ function writeNode(libraries: readonly string[], major = 24): string {
 describe("inspectNode()", () => {
   it("reads a Node binary for another architecture", () => {
     const node = writeNode(["libc.so.6", "libstdc++.so.6", "ld-linux-aarch64.so.1"]);
-    expect(inspectNode(node)).toMatchObject({ arch: OTHER.arch, version: "24.1.2" });
+    expect(inspectNode(node)).toMatchObject({ arch: OTHER.arch, version: "26.1.2" });
   });
 
   it("names the libraries that a bare machine lacks", () => {
@@ -49,7 +49,7 @@ describe("inspectNode()", () => {
   });
 
   it("rejects an old Node, a Node without a licence, and files that are not Node", () => {
-    expect(() => inspectNode(writeNode([], 18))).toThrow("version 18.1.2, expected 20 or later");
+    expect(() => inspectNode(writeNode([], 24))).toThrow("version 24.1.2, expected 26 or later");
     const node = writeNode([]);
     expect(() => inspectNode(join(node, "../../LICENSE"))).toThrow("no program for Linux");
     rmSync(join(node, "../../LICENSE"));

@@ -17,7 +17,7 @@ const LIBRARY_PACKAGES = new Map([["libatomic.so.1", "libatomic1"]]);
  */
 const LICENCES = ["LICENSE", "share/doc/nodejs/LICENSE", "share/doc/node/LICENSE"];
 const ADVICE = "expected bin/node of a Linux archive from nodejs.org";
-const NODE_MAJOR_MIN = 20;
+const NODE_MAJOR_MIN = 26;
 
 export interface ArchiveNode {
   readonly path: string;

@@ -16,7 +16,7 @@ export interface ContainerChoice {
 }
 
 /** The base image: Debian with Node.js. */
-export const BASE_IMAGE = "docker.io/library/node:24-bookworm-slim";
+export const BASE_IMAGE = "docker.io/library/node:26-bookworm-slim";
 
 /** Undefined if the cluster runs on this machine itself. Throws `ClusterError` if the flags do not fit. */
 export function chooseContainer(

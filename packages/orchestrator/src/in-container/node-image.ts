@@ -19,8 +19,8 @@ import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.js";
  * all.
  */
 const INSTALL_TOOLS = String.raw`set -e
-node -e 'parseInt(process.versions.node) >= 20 || (process.exitCode = 1)' ||
-  { echo 'expected a base image with Node 20 or later' >&2; exit 1; }
+node -e 'parseInt(process.versions.node) >= 26 || (process.exitCode = 1)' ||
+  { echo 'expected a base image with Node 26 or later' >&2; exit 1; }
 missing=
 need() { command -v "$1" >/dev/null || missing="$missing $2"; }
 need conmon conmon

@@ -4,7 +4,7 @@
  * to requests from the cluster.
  */
 import { join } from "node:path";
-import { anySignal, delay, seededRandom, untilAborted } from "@sagong/base";
+import { delay, seededRandom, untilAborted } from "@sagong/base";
 import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { exitOnRestart, isRestart, RESTART_VARIABLE } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
@@ -47,7 +47,7 @@ export async function runMachine(
   // Cancels the start if the machine was removed while it was off. Otherwise the start would wait
   // for the store forever.
   const removal = new AbortController();
-  const signal = anySignal([dependencies.signal, removal.signal]);
+  const signal = AbortSignal.any([dependencies.signal, removal.signal]);
   const isService = RESTART_VARIABLE in dependencies.env;
   if (isSingle) exitOnRestart(dependencies.signal);
   const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;

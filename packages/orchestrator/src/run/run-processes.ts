@@ -1,6 +1,6 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
-import { anySignal, formatCount, errorText, reportSlowWait } from "@sagong/base";
+import { formatCount, errorText, reportSlowWait } from "@sagong/base";
 import { isRestart } from "@sagong/base/terminal";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { closeDetour } from "@sagong/network/nftables";
@@ -47,7 +47,7 @@ export async function runProcesses(
 ): Promise<RunningCluster> {
   const { clock, progress, program, memberChange } = dependencies;
   const crashes = new StartCrashes(layout);
-  const signal = anySignal([dependencies.signal, crashes.signal]);
+  const signal = AbortSignal.any([dependencies.signal, crashes.signal]);
   await checkPorts(layout);
   for (const sentence of await ingressPortWarnings(layout)) progress.say(sentence);
   await endRemovedNodes(layout, dependencies);

@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { anySignal, type Clock, hasCode, SAGONG_VERSION } from "@sagong/base";
+import { type Clock, hasCode, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
@@ -103,7 +103,7 @@ export async function runInBackground(
   const ended = new AbortController();
   const end = (): void => ended.abort();
   child.once("exit", end).once("error", end);
-  const signal = anySignal([io.signal, ended.signal]);
+  const signal = AbortSignal.any([io.signal, ended.signal]);
   const stopRelay = relayCrashes(log, { clock, say: progress.say });
   try {
     const { pid } = await waitForClusterReady(dataDir, { clock, signal });

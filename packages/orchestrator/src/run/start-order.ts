@@ -3,7 +3,6 @@
  * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, dependencies load
  * first.
  */
-import { groupBy } from "@sagong/base";
 import type { ComponentProcess } from "../layout/component-commands.js";
 
 /** The steps of a start, in their order. The store's members begin before the first one. */
@@ -22,7 +21,7 @@ export function startOrder(
   { processors, hasRun }: StartConditions,
 ): ReadonlyMap<StartStep, readonly ComponentProcess[]> {
   if (processors >= parts.length) return new Map([["begin", parts]]);
-  const order = groupBy(parts, (part) => stepOf(part.name, hasRun));
+  const order = Map.groupBy(parts, (part) => stepOf(part.name, hasRun));
   return order;
 }
 

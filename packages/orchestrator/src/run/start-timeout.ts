@@ -6,7 +6,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { anySignal, type Clock, type Timer } from "@sagong/base";
+import { type Clock, type Timer } from "@sagong/base";
 import { type Deadline, TimeoutError } from "@sagong/client/objects";
 
 export interface StartTimeoutOptions {
@@ -50,7 +50,7 @@ export function startTimeout(
   };
   timer = clock.schedule(CHECK_MS, check);
   return {
-    signal: anySignal([signal, controller.signal]),
+    signal: AbortSignal.any([signal, controller.signal]),
     hasPassed: () => controller.signal.aborted,
     cancel: () => timer.cancel(),
   };

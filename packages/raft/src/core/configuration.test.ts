@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Configuration } from "./configuration.js";
 
@@ -38,8 +38,8 @@ describe("Configuration", () => {
     expect(GROUP.isAlone(1n)).toBe(false);
   });
 
-  it("hasMajority() is true for at most one side of any partition (§5.2)", () => {
-    fc.assert(
+  it("hasMajority() is true for at most one side of any partition (§5.2)", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.nat({ max: 511 }), (size, chosen) => {
         const voters = Array.from({ length: size }, (_, i) => BigInt(i + 1));
         const configuration = new Configuration({ voters });

@@ -1,5 +1,5 @@
 import { seededRandom } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Configuration } from "./configuration.js";
 import { ElectionTimer } from "./election-timer.js";
@@ -33,8 +33,8 @@ describe("ElectionTimer", () => {
     }
   });
 
-  it("restart() waits from n to 2n ticks (§5.2)", () => {
-    fc.assert(
+  it("restart() waits from n to 2n ticks (§5.2)", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const timer = timerOf(10n, seed);
         timer.restart();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RaftLog } from "./log.js";
 import type { Entry } from "./types.js";
@@ -18,8 +18,8 @@ describe("RaftLog byte count", () => {
     fc.record({ kind: fc.constant("compact" as const), at: fc.nat(20) }),
   );
 
-  it("equals the sum of the entry sizes across appends, conflicts and compactions", () => {
-    fc.assert(
+  it("equals the sum of the entry sizes across appends, conflicts and compactions", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const log = new RaftLog(snapshot, [entry(1, 1, 3)]);
         let term = 1;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   BATCH_BYTES,
@@ -21,8 +21,8 @@ const proposal = fc.oneof(
 const proposals = fc.array(proposal, { maxLength: 8 });
 
 describe("proposalsOf()", () => {
-  it("inverts encodeProposals(), including for empty proposals", () => {
-    fc.assert(
+  it("inverts encodeProposals(), including for empty proposals", async () => {
+    await fc.assert(
       fc.property(proposals, (given) => {
         const batch = encodeProposals(given);
         expect(read(batch)).toEqual(given.map(text));
@@ -31,8 +31,8 @@ describe("proposalsOf()", () => {
     );
   });
 
-  it("reads concatenated batches as one", () => {
-    fc.assert(
+  it("reads concatenated batches as one", async () => {
+    await fc.assert(
       fc.property(proposals, proposals, (a, b) => {
         const joined = join(encodeProposals(a), encodeProposals(b));
         expect(Buffer.compare(joined, encodeProposals([...a, ...b]))).toBe(0);
@@ -70,7 +70,7 @@ describe("proposalsOf()", () => {
     ]);
   });
 
-  it("returns only in-bounds proposals or throws a RangeError for arbitrary bytes", () => {
+  it("returns only in-bounds proposals or throws a RangeError for arbitrary bytes", async () => {
     const total = (bytes: Uint8Array): number => {
       try {
         return read(bytes).reduce((sum, { length }) => sum + length, 0);
@@ -82,7 +82,7 @@ describe("proposalsOf()", () => {
     const almost = fc
       .uint8Array({ maxLength: 60 })
       .map((bytes) => bytes.map((byte) => (byte % 3 === 0 ? 0x0a : byte)));
-    fc.assert(
+    await fc.assert(
       fc.property(almost, (bytes) => {
         expect(total(bytes)).toBeLessThanOrEqual(bytes.length);
       }),
@@ -119,8 +119,8 @@ describe("ProposalQueue", () => {
     { weight: 1, arbitrary: fc.constant({ kind: "take" as const, size: 0 }) },
   );
 
-  it("returns every proposal once and in order, and never modifies a returned batch", () => {
-    fc.assert(
+  it("returns every proposal once and in order, and never modifies a returned batch", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const queue = new ProposalQueue();
         const taken: { readonly batch: Uint8Array; readonly copy: Uint8Array }[] = [];

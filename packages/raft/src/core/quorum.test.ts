@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { majorityOf, quorumIndex, tally } from "./quorum.js";
 
 describe("quorumIndex()", () => {
-  it("returns the highest index that a majority has reached", () => {
-    fc.assert(
+  it("returns the highest index that a majority has reached", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 7 }), (matches) => {
         const index = quorumIndex(matches);
         const countAtLeast = (at: number): number => matches.filter((match) => match >= at).length;

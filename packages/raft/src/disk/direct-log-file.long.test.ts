@@ -2,7 +2,7 @@ import { constants, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { assert } from "@sagong/base";
 import { supportsDirectIo, patternBytes } from "@sagong/base/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CachedLogFile } from "./cached-log-file.js";
 import { DirectLogFile } from "./direct-log-file.js";
@@ -38,7 +38,7 @@ describe.skipIf(!supportsDirectIo())("DirectLogFile", () => {
       const step = fc.record({ zeros: fc.option(zeros), length });
       const runs = fc.array(fc.array(step, { maxLength: 10 }), { minLength: 1, maxLength: 3 });
       await fc.assert(
-        fc.asyncProperty(runs, async (opened) => {
+        fc.property(runs, async (opened) => {
           rmSync(path, { force: true });
           const parts: Uint8Array[] = [];
           let end = 0;

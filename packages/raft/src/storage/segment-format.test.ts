@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HEAD_BYTES, MAX_RECORD_BYTES, recordHead, scanRecords } from "./segment-format.js";
 
@@ -10,8 +10,8 @@ const segment = (): Uint8Array => Buffer.concat(RECORDS.map(encodeRecord));
 const LAST = RECORDS.slice(0, 2).reduce((sum, { length }) => sum + HEAD_BYTES + length, 0);
 
 describe("scanRecords()", () => {
-  it("returns the payloads of the records", () => {
-    fc.assert(
+  it("returns the payloads of the records", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 600 })), (payloads) => {
         const bytes = Buffer.concat(payloads.map(encodeRecord));
         const scan = scanRecords(bytes);
@@ -136,9 +136,9 @@ describe("scanRecords() on a preallocated file", () => {
     }
   });
 
-  it("reads payloads with any trailing bytes, and drops a torn last record", () => {
+  it("reads payloads with any trailing bytes, and drops a torn last record", async () => {
     const anyPayload = fc.uint8Array({ maxLength: 1_500 }).map((bytes) => bytes.map((b) => b % 3));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(anyPayload, { minLength: 1, maxLength: 5 }),
         fc.nat(9),

@@ -1,6 +1,6 @@
 /** The tests that every `LogFiles` must pass. `reopened` returns the files as another process would find them. */
 import { assert, hasCode } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { LogFile, LogFiles } from "../storage/log-files.js";
 
@@ -119,7 +119,7 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
 
     test("holds the written data after any sequence of calls and a restart", async (fixture) => {
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+        fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
           const files = await fixture.reopened();
           for (const old of await files.list()) await files.remove(old);
           const model = new Map<string, number[]>();

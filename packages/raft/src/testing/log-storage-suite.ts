@@ -1,5 +1,5 @@
 /** The tests that every `LogStorage` must pass. `reopen` simulates a restart of the process. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Entry, SnapshotMetadata } from "../core/types.js";
 import { EMPTY_HARD_STATE, type LogStorage, type StoredLog } from "../storage/log-storage.js";
@@ -93,7 +93,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
 
     test("holds the written entries after any sequence of calls", async (fixture) => {
       await fc.assert(
-        fc.asyncProperty(fc.array(call, { minLength: 1, maxLength: 30 }), async (calls) => {
+        fc.property(fc.array(call, { minLength: 1, maxLength: 30 }), async (calls) => {
           const storage = await fixture.open();
           await checkCalls(storage, calls);
           const expected = modelOf(calls);

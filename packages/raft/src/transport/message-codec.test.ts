@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Message } from "../core/message.js";
 import type { Entry } from "../core/types.js";
@@ -89,8 +89,8 @@ const comparable = (value: unknown): unknown =>
   );
 
 describe("encodeMessages()", () => {
-  it("writes messages that the generated codec reads back in order", () => {
-    fc.assert(
+  it("writes messages that the generated codec reads back in order", async () => {
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 8 }), (messages) => {
         const bytes = new Uint8Array(Buffer.concat(encodeMessages(messages).parts));
         const read = MessageBatch.decode(bytes).messages.map(messageFromWire);

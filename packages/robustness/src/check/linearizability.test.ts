@@ -1,5 +1,5 @@
 import { seededRandom } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { WatchEvent } from "../history/history.js";
 import { checkLinearizable } from "./linearizability.js";
@@ -17,8 +17,8 @@ import {
 } from "./written-history.js";
 
 describe("checkLinearizable() on histories of a correct store", () => {
-  it("finds no violation, regardless of which client saw the events", () => {
-    fc.assert(
+  it("finds no violation, regardless of which client saw the events", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 6 }), (seed, clientCount) => {
         const random = seededRandom(seed);
         const options = { random, clientCount, keyCount: 4, operationCount: 120 };

@@ -12,9 +12,9 @@ const QUORUM = new URL("../../../raft/dist/core/quorum.js", import.meta.url).hre
  */
 async function runMutantInSubprocess(mutant: string | undefined): Promise<unknown> {
   const script = `
-    import { register } from "node:module";
+    import { useMutant } from "${DIST}mutant-loader.js";
     const mutant = ${JSON.stringify(mutant) ?? "undefined"};
-    if (mutant) register("${DIST}mutant-loader.js?mutant=" + mutant);
+    if (mutant) useMutant(mutant);
     const { quorumIndex } = await import("${QUORUM}");
     const mark = globalThis[Symbol.for("${MUTANT_MARK}")] ?? null;
     console.log(JSON.stringify({ index: quorumIndex([5, 3, 1]), mark }));

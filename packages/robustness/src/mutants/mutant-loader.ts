@@ -1,38 +1,30 @@
 /**
- * Loads a mutant into a process: a hook for Node's module loader (node:module, `register`) that
- * rewrites one compiled file when it is loaded. The hook runs in its own thread, before the code
- * that it changes. Its URL selects the mutant: `mutant-loader.js?mutant=NAME`.
+ * Loads a mutant into a process: a hook for Node's module loader rewrites one compiled file when it
+ * is loaded.
  *
  * If a mutant were not loaded, it would appear to survive. So the changed file sets
  * `globalThis[Symbol.for(MUTANT_MARK)]` when it runs, and the code that registers the hook checks
  * this.
  */
-import type { LoadFnOutput, LoadHookContext } from "node:module";
+import { type LoadFnOutput, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { mutantNamed } from "./all-mutants.js";
-import { compiledPathOf, mutate } from "./mutant.js";
-
-type NextLoad = (
-  url: string,
-  context?: Partial<LoadHookContext>,
-) => LoadFnOutput | Promise<LoadFnOutput>;
+import { compiledPathOf, type Mutant, mutate } from "./mutant.js";
 
 export const MUTANT_MARK = "sagong.mutant";
 
-export async function load(
-  url: string,
-  context: LoadHookContext,
-  nextLoad: NextLoad,
-): Promise<LoadFnOutput> {
-  const loaded = await nextLoad(url, context);
-  if (!url.startsWith("file:")) return loaded;
-  const name = new URL(import.meta.url).searchParams.get("mutant") ?? "";
+export function useMutant(name: string): void {
   const mutant = mutantNamed(name);
+  registerHooks({ load: (url, context, next) => mutateModule(url, next(url, context), mutant) });
+}
+
+function mutateModule(url: string, loaded: LoadFnOutput, mutant: Mutant): LoadFnOutput {
+  if (!url.startsWith("file:")) return loaded;
   const path = fileURLToPath(url).replaceAll("\\", "/");
   if (!path.endsWith(`/${compiledPathOf(mutant)}`)) return loaded;
   const { source } = loaded;
   if (source === undefined || source === null) throw new Error(`Cannot mutate ${url}: no source`);
   const code = typeof source === "string" ? source : new TextDecoder().decode(source);
-  const mark = `\nglobalThis[Symbol.for(${JSON.stringify(MUTANT_MARK)})] = ${JSON.stringify(name)};\n`;
+  const mark = `\nglobalThis[Symbol.for(${JSON.stringify(MUTANT_MARK)})] = ${JSON.stringify(mutant.name)};\n`;
   return { ...loaded, source: mutate(code, mutant) + mark };
 }

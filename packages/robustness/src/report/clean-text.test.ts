@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cleanText, fitText, textWidth } from "./clean-text.js";
 
@@ -29,8 +29,8 @@ describe("fitText()", () => {
     expect(fitText("abc", 0)).toBe("");
   });
 
-  it("returns exactly the given width for any text", () => {
-    fc.assert(
+  it("returns exactly the given width for any text", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), fc.nat(40), (text, width) => {
         expect(textWidth(fitText(cleanText(text), width))).toBe(width);
       }),

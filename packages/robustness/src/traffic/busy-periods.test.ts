@@ -1,5 +1,5 @@
 import { seededRandom } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { planBusyPeriods, BusyPeriods } from "./busy-periods.js";
 
@@ -13,8 +13,8 @@ describe("planBusyPeriods()", () => {
     expect(times).toEqual([{ fromMs: 1_000, toMs: 20_000 }]);
   });
 
-  it("begins and ends with a burst, and has the same busy time for every seed", () => {
-    fc.assert(
+  it("begins and ends with a burst, and has the same busy time for every seed", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 60_000, max: 600_000 }), (seed, untilMs) => {
         const rhythm = planBusyPeriods(seededRandom(seed), { fromMs: 0, untilMs });
         const { times } = rhythm;

@@ -1,5 +1,5 @@
 import { VirtualClock } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DeadlineHolder, DeadlineTimer } from "./deadline-timer.js";
 
@@ -17,13 +17,13 @@ class FakeDeadlineHolder extends DeadlineHolder {
 }
 
 describe("DeadlineTimer", () => {
-  it("fires pending deadlines in order, never early and at most one time slot late", () => {
+  it("fires pending deadlines in order, never early and at most one time slot late", async () => {
     const step = fc.record({
       delayMs: fc.nat(500),
       waitMs: fc.nat(40),
       removes: fc.option(fc.nat(20), { nil: undefined }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const clock = new VirtualClock();
         const deadlines = new DeadlineTimer(clock);

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Fifo } from "./fifo.js";
 
 describe("Fifo", () => {
-  it("behaves like an array under push() and shift()", () => {
+  it("behaves like an array under push() and shift()", async () => {
     const steps = fc.array(fc.tuple(fc.nat(600), fc.nat(600)), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (list) => {
         const fifo = new Fifo<number>();
         const array: number[] = [];

@@ -130,7 +130,7 @@ export class ConnectionListener {
       keepAliveTimeout: IDLE_TIMEOUT_MS,
       ...(options.upgrade && {
         maxHeaderSize: UPGRADE_HEAD_BYTES_MAX,
-        // Node 26 reads the body of an upgrade request, so it must know the decision in advance.
+        // Node reads the body of an upgrade request, so it must know the decision in advance.
         shouldUpgradeCallback: isHandledUpgrade,
       }),
     };
@@ -152,17 +152,11 @@ export class ConnectionListener {
       const begin = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
         if (socket.destroyed) return;
         request.socket.setTimeout(0); // The end of the last response may have set the idle timeout.
-        if (isHandledUpgrade(request)) {
-          socket.allowHalfOpen = false;
-          return upgrade(request, socket, head);
-        }
-        // Node 20 lacks that callback, and reads nothing more from this connection. So the request is
-        // parsed again, without its `upgrade` header.
-        socket.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
-        this.#http.emit("connection", socket);
+        socket.allowHalfOpen = false;
+        upgrade(request, socket, head);
       };
       this.#http.on("upgrade", (request, socket, head) => {
-        // Node 26 passes a new stream, without a listener for errors, if the request's body is late.
+        // Node passes a new stream, without a listener for errors, if the request's body is late.
         if (socket !== request.socket) socket.on("error", () => socket.destroy());
         // Node queues other requests behind the last response, but no upgrade. That response may
         // own the socket for a moment even after the client has read it.
@@ -186,9 +180,7 @@ export class ConnectionListener {
     reusesPort = false,
   }: ListenRequest): Promise<ListenAddress> {
     const listener = createNetServer({ noDelay: true }, this.#createAcceptHandler(security));
-    // Only available from Node 22.12 on, and missing in older types.
-    const shared = reusesPort ? { reusePort: true } : {};
-    listener.listen(path === undefined ? { host, port, ...shared } : { path });
+    listener.listen(path === undefined ? { host, port, reusePort: reusesPort } : { path });
     await once(listener, "listening");
     this.#listeners.push(listener);
     const bound = listener.address();
@@ -376,14 +368,4 @@ function protocolOf(bytes: Buffer): "HTTP/1.1" | "HTTP/2" | "TLS" | undefined {
     return start.length < HTTP2_PREFACE.length ? undefined : "HTTP/2";
   }
   return bytes[0] === TLS_HANDSHAKE ? "TLS" : "HTTP/1.1";
-}
-
-/** The request's head without `upgrade`. The other headers are unchanged, so Node accepts them again. */
-function headWithoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMessage): Buffer {
-  let text = `${method} ${url} HTTP/${httpVersion}\r\n`;
-  for (let i = 0; i < rawHeaders.length; i += 2) {
-    if (rawHeaders[i]?.toLowerCase() === "upgrade") continue;
-    text += `${rawHeaders[i]}: ${rawHeaders[i + 1]}\r\n`;
-  }
-  return Buffer.from(`${text}\r\n`, "latin1");
 }

@@ -2,7 +2,7 @@
  * Writer and reader cache the last big numbers and their halves. The cache must never change a
  * result.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Reader } from "./reader.js";
 import { Writer } from "./writer.js";
@@ -19,8 +19,8 @@ const bigs = fc.oneof(
 );
 
 describe("uint64Big()", () => {
-  it("reads the written value, regardless of earlier values", () => {
-    fc.assert(
+  it("reads the written value, regardless of earlier values", async () => {
+    await fc.assert(
       fc.property(fc.array(bigs, { minLength: 1, maxLength: 64 }), (values) => {
         const writer = new Writer();
         for (const value of values) writer.uint64Big(value);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MessageDecodeError } from "./decode-error.js";
 import { messageType } from "./define-message.js";
@@ -68,8 +68,8 @@ function errorClassOf(action: () => void): unknown {
 }
 
 describe("messageType()", () => {
-  it("decode() inverts encode() for any nesting and lengths", () => {
-    fc.assert(
+  it("decode() inverts encode() for any nesting and lengths", async () => {
+    await fc.assert(
       fc.property(node, (message) => {
         expect(Node.decode(Node.encode(message))).toEqual(message);
       }),
@@ -77,8 +77,8 @@ describe("messageType()", () => {
     );
   });
 
-  it("decode() accepts or rejects arbitrary bytes without hanging or crashing", () => {
-    fc.assert(
+  it("decode() accepts or rejects arbitrary bytes without hanging or crashing", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect([undefined, MessageDecodeError]).toContain(errorClassOf(() => Node.decode(bytes)));
       }),

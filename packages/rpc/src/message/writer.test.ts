@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Reader } from "./reader.js";
 import { Writer } from "./writer.js";
 
-it("Writer keeps nested messages intact across slab boundaries", () => {
+it("Writer keeps nested messages intact across slab boundaries", async () => {
   const lengths = fc.array(fc.nat({ max: 20_000 }), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, (all) => {
       const encoded = all.map((length, i) => {
         const writer = new Writer();

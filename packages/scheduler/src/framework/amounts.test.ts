@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Amounts, amountsOf, maxAmounts, subtractAmounts, addAmounts } from "./amounts.js";
 
@@ -22,8 +22,8 @@ describe("amounts", () => {
     expect(amountsOf(list)).toEqual(expected);
   });
 
-  it("minus() undoes plus()", () => {
-    fc.assert(
+  it("minus() undoes plus()", async () => {
+    await fc.assert(
       fc.property(amounts, amounts, (a, b) => {
         expect(subtractAmounts(addAmounts(a, b), b)).toEqual(a);
       }),
@@ -41,8 +41,8 @@ describe("amounts", () => {
     expect(subtractAmounts({ cpu: 100, memory: 5 }, { cpu: 100 })).toEqual({ memory: 5 });
   });
 
-  it("largest() returns the maximum of each resource", () => {
-    fc.assert(
+  it("largest() returns the maximum of each resource", async () => {
+    await fc.assert(
       fc.property(amounts, amounts, (a: Amounts, b: Amounts) => {
         const both = maxAmounts(a, b);
         for (const name of new Set([...Object.keys(a), ...Object.keys(b)])) {

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
 import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.js";
@@ -112,9 +112,9 @@ describe("chooseNode()", () => {
     expect((index - 250 + 300) % 300).toBeLessThan(144);
   });
 
-  it("never places a pod where it does not fit, and finds a node if one fits", () => {
+  it("never places a pod where it does not fit, and finds a node if one fits", async () => {
     const load = fc.array(fc.integer({ min: 0, max: 4000 }), { minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(load, fc.integer({ min: 1, max: 4000 }), fc.nat(), (loads, cpu, seed) => {
         const nodes = loads.map((used, i) =>
           node(`n${i}`, {}, [podOf(`q${i}`, { requests: { cpu: `${used}m` } })]),

@@ -1,5 +1,5 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { nodeInfoOf, nodeOf, podOf } from "../testing/cluster-objects.js";
 import { ClusterCache } from "./cluster-cache.js";
@@ -25,8 +25,8 @@ function pod(name: string, generation: number, cpu: number, app = "x"): Pod {
 }
 
 describe("ClusterCache", () => {
-  it("nodes() matches a full recount after any changes (CC1, CC2)", () => {
-    fc.assert(
+  it("nodes() matches a full recount after any changes (CC1, CC2)", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const cache = new ClusterCache();
         const nodes = new Set<string>();

@@ -1,7 +1,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DEFAULT_PLUGINS as plugins } from "../plugins/default-plugins.js";
 import { nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.js";
@@ -95,9 +95,9 @@ function toComparable(choice: Choice): unknown {
 }
 
 describe("NodeMemory", () => {
-  it("never changes a scheduling decision, after any sequence of changes (NM1)", () => {
+  it("never changes a scheduling decision, after any sequence of changes (NM1)", async () => {
     const steps = fc.array(step, { minLength: 10, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.nat(), (actions, seed) => {
         const cache = new ClusterCache();
         cache.setNamespace("default", {});

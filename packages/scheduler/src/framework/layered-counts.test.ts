@@ -1,12 +1,15 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LayeredCounts } from "./layered-counts.js";
 
 describe("LayeredCounts", () => {
-  it("get() returns the weighted sum of any number of layers, and does not modify them", () => {
-    const counts = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.integer({ min: 1, max: 9 }));
+  it("get() returns the weighted sum of any number of layers, and does not modify them", async () => {
+    const counts = fc.dictionary(
+      fc.constantFrom<string>("a", "b", "c"),
+      fc.integer({ min: 1, max: 9 }),
+    );
     const layers = fc.array(fc.tuple(counts, fc.integer({ min: -3, max: 3 })), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(layers, (given) => {
         const sums = new LayeredCounts();
         const maps = given.map(([one, weight]) => [new Map(Object.entries(one)), weight] as const);

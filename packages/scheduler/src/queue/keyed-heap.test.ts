@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { KeyedHeap } from "./keyed-heap.js";
 
@@ -9,8 +9,8 @@ const step = fc.record({
 });
 
 describe("KeyedHeap", () => {
-  it("first() returns the minimum after any sets and deletes (KH1, KH2)", () => {
-    fc.assert(
+  it("first() returns the minimum after any sets and deletes (KH1, KH2)", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
         const heap = new KeyedHeap<number>((a, b) => a - b);
         const model = new Map<string, number>();

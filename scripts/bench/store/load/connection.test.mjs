@@ -22,7 +22,7 @@ let answer;
 
 beforeEach(async () => {
   server = createServer();
-  server.on("stream", (stream) => {
+  server.on("stream", (/** @type {import("node:http2").ServerHttp2Stream} */ stream) => {
     /** @type {Buffer[]} */
     const parts = [];
     stream.on("data", (/** @type {Buffer} */ part) => parts.push(part));

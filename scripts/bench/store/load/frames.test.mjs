@@ -1,5 +1,5 @@
 // @ts-check
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FRAME_HEAD_BYTES, FrameReader, FrameWriter, settingsPayload } from "./frames.mjs";
 import { MessageSplitter, withPrefix } from "./message-cutter.mjs";
@@ -16,14 +16,14 @@ function* splitIntoPieces(bytes, sizes) {
 const SIZES = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 });
 
 describe("FrameReader", () => {
-  it("reads the frames that FrameWriter wrote, however they are split", () => {
+  it("reads the frames that FrameWriter wrote, however they are split", async () => {
     const frame = fc.record({
       type: fc.nat(9),
       flags: fc.nat(255),
       stream: fc.nat(0x7fffffff),
       payload: fc.uint8Array({ maxLength: 60 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame), SIZES, (frames, sizes) => {
         const writer = new FrameWriter();
         for (const { type, flags, stream, payload } of frames) {
@@ -57,9 +57,9 @@ describe("FrameWriter", () => {
 });
 
 describe("MessageSplitter", () => {
-  it("finds the messages, however the stream is split", () => {
+  it("finds the messages, however the stream is split", async () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 80 }));
-    fc.assert(
+    await fc.assert(
       fc.property(messages, SIZES, (sent, sizes) => {
         const cutter = new MessageSplitter();
         /** @type {Uint8Array[]} */

@@ -1,5 +1,5 @@
 import { randomBelow, seededRandom } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { unsyncedFiles, withoutUnsynced } from "./unsynced-writes.js";
 
@@ -104,8 +104,8 @@ function bytesAfterPowerLoss(
 }
 
 describe("withoutUnsynced()", () => {
-  it("returns the file as of the last sync if no write survives", () => {
-    fc.assert(
+  it("returns the file as of the last sync if no write survives", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(write, truncate, sync), { maxLength: 20 }), (steps) => {
         const file = fileAfter(steps);
         expect([...bytesAfterPowerLoss(file, NOTHING_KEPT)]).toEqual([...file.synced]);
@@ -113,8 +113,8 @@ describe("withoutUnsynced()", () => {
     );
   });
 
-  it("returns the file with the surviving writes applied", () => {
-    fc.assert(
+  it("returns the file with the surviving writes applied", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(write, truncate, sync), { maxLength: 20 }),
         fc.nat(),
@@ -128,8 +128,8 @@ describe("withoutUnsynced()", () => {
     );
   });
 
-  it("keeps the bytes of durable writes when other writes are lost", () => {
-    fc.assert(
+  it("keeps the bytes of durable writes when other writes are lost", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(write, durableWrite, sync), { maxLength: 20 }),
         fc.integer({ min: 0, max: 2 ** 31 }),

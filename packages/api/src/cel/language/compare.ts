@@ -1,5 +1,4 @@
 /** Equality and order of values. Numbers of different types are compared by value. */
-import { groupBy } from "@sagong/base";
 import { hashesOf } from "./hashes.js";
 import {
   CelError,
@@ -52,7 +51,7 @@ export function indexesOf(
   if (Math.min(wanted.length, list.length) <= SHORT_ITEMS)
     return wanted.map((value) => list.findIndex((item) => matches(value, item)));
   const hashes = hashesOf([...list, ...wanted]);
-  const groups = groupBy(list.keys(), (at) => hashes[at]);
+  const groups = Map.groupBy(list.keys(), (at) => hashes[at]);
   return wanted.map(
     (value, i) =>
       groups.get(hashes[list.length + i])?.find((at) => matches(value, list[at] ?? null)) ?? -1,

@@ -1,6 +1,6 @@
 /** Compares the output and success of scripts in real shells with those of `bash -o pipefail`. */
 import { spawnSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { withPipefail } from "./with-pipefail.js";
 
@@ -59,8 +59,8 @@ describe.skipIf(!canRun).each(SHELLS)(title, { timeout: 120_000 }, (shell) => {
     expect(runChecked(script)).toEqual(runReference(script));
   });
 
-  it("runs generated scripts as bash does", () => {
-    fc.assert(
+  it("runs generated scripts as bash does", async () => {
+    await fc.assert(
       fc.property(scriptsOf(3), (script) => {
         expect(runChecked(script)).toEqual(runReference(script));
       }),

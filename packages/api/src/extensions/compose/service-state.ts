@@ -2,7 +2,6 @@
  * Describes a pod's state in Compose terms. A service's pods are the pods in its namespace whose
  * `app` label is the service's name. Pure.
  */
-import { groupBy } from "@sagong/base";
 import type { Pod } from "../../gen/core-v1.js";
 import { hasEnded, isReady } from "../../pod-state.js";
 import { healthOf } from "./health-check-annotation.js";
@@ -249,7 +248,7 @@ function servicesInNamespaceOf(peer: Pod, pods: readonly Pod[]): Services {
       metadata.deletionTimestamp === undefined &&
       !(status?.phase === "Failed" && status.reason !== undefined),
   );
-  return groupBy(current, (pod) => pod.metadata.labels?.["app"] ?? "");
+  return Map.groupBy(current, (pod) => pod.metadata.labels?.["app"] ?? "");
 }
 
 function isStartError({ status }: Pod): boolean {

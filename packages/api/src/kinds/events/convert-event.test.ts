@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Event as CoreEvent } from "../../gen/core-v1.js";
 import type { Event } from "../../gen/events-v1.js";
@@ -34,8 +34,8 @@ const coreEvent: fc.Arbitrary<CoreEvent> = fc
   );
 
 describe("conversion between the two event groups", () => {
-  it("round-trips an event without losing or adding fields", () => {
-    fc.assert(
+  it("round-trips an event without losing or adding fields", async () => {
+    await fc.assert(
       fc.property(coreEvent, (event) => {
         const other = eventsV1Of(event) as Event; // `eventTime` stays optional here.
         expect(coreEventOf(other)).toEqual(event);

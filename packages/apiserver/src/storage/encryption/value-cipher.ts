@@ -61,7 +61,7 @@ export function aesCbc(secret: Uint8Array): ValueCipher {
 
 /** XSalsa20 with Poly1305, which Node.js does not provide. */
 export async function createSecretboxCipher(secret: Uint8Array): Promise<ValueCipher> {
-  const { xsalsa20poly1305 } = await import("@noble/ciphers/salsa");
+  const { xsalsa20poly1305 } = await import("@noble/ciphers/salsa.js");
   return {
     seal: (plain) => {
       const nonce = randomBytes(SECRETBOX_NONCE_BYTES);

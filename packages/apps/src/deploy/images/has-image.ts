@@ -1,5 +1,4 @@
 /** Asks the nodes whether they still have an image that was sent to them. */
-import { anySignal } from "@sagong/base";
 import { ImageError, ImageStore } from "@sagong/node/images";
 import { ImageCalls } from "./image-calls.js";
 import { planReceivers } from "./plan-receivers.js";
@@ -17,7 +16,7 @@ export async function hasImage(
   const { receivers } = planReceivers(await listNodes(session));
   const store = await ImageStore.open(storeFolder, clock);
   const answered = new AbortController();
-  const signal = anySignal([session.signal, answered.signal]);
+  const signal = AbortSignal.any([session.signal, answered.signal]);
   const fetches = receivers.slice(0, ASKED_MAX).map(({ name, platform }) => {
     const image = { name: reference, reference, platform, blobs: [] };
     return new ImageCalls(name, image, { calls, clock, store, signal }).fetch();

@@ -12,7 +12,7 @@ import {
   imageActionPath,
   type MissingBlob,
 } from "@sagong/api/extensions";
-import { anySignal, errorText, hasCode, type Timer } from "@sagong/base";
+import { errorText, hasCode, type Timer } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { CommandError } from "@sagong/client/session";
@@ -90,7 +90,7 @@ export class ImageCalls {
     const { query, body, content, silenceMsMax = SILENCE_MS_MAX } = options;
     const { calls, clock, signal: outer } = this.#dependencies;
     const ended = new AbortController();
-    const signal = anySignal([outer, ended.signal, ...(cancel ? [cancel] : [])]);
+    const signal = AbortSignal.any([outer, ended.signal, ...(cancel ? [cancel] : [])]);
     const silence = new Error(`nothing came for ${silenceMsMax / 1000} s`);
     let timer: Timer | undefined;
     const restartTimer = (): void => {

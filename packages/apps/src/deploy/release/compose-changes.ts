@@ -3,7 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import { BACKUP, isNotifySecret } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { FieldChange } from "@sagong/api/patch";
-import { groupBy, isRecord } from "@sagong/base";
+import { isRecord } from "@sagong/base";
 import { objectId, podTemplateOf } from "../../project/object-kinds.js";
 import type { Change } from "./describe-changes.js";
 import { domainsOf } from "./plan-warnings.js";
@@ -65,7 +65,7 @@ export function groupByService(
     const isFirst = before.objects.length === 0;
     return owners.map((title) => ({ sign: isFirst ? "+" : "~", title, details }));
   });
-  const merged = [...groupBy(moved, ({ title }) => title)].map(([title, group]): Change => {
+  const merged = [...Map.groupBy(moved, ({ title }) => title)].map(([title, group]): Change => {
     // A service is removed and added if its workload changes its kind.
     const [sign = "~", other] = new Set(group.flatMap((one) => (one.sign === "~" ? [] : one.sign)));
     const details = [...new Set(group.flatMap((one) => one.details))];

@@ -7,7 +7,7 @@
  */
 import { ifFound, isApiError, LEASES } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
-import { anySignal, delay, errorText, type Timer } from "@sagong/base";
+import { delay, errorText, type Timer } from "@sagong/base";
 import { ObservedLease } from "@sagong/client/controller";
 import type { ObjectSession } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
@@ -114,7 +114,7 @@ export class DeployLease {
 
   async #keepRenewing(): Promise<void> {
     const { clock } = this.#session;
-    const signal = anySignal([this.signal, this.#ending.signal]);
+    const signal = AbortSignal.any([this.signal, this.#ending.signal]);
     while (!signal.aborted) {
       try {
         await delay(clock, RENEWAL_MS, signal);

@@ -2,7 +2,6 @@
  * Opens the cluster to which a project is deployed: that of its servers, through an ssh tunnel, or
  * without servers that of the current kubeconfig.
  */
-import { anySignal } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import {
   findKubeconfig,
@@ -231,7 +230,7 @@ export async function connectThrough(
   choice: TargetChoice,
   io: Io,
 ): Promise<Target> {
-  const target = await connect(access, choice, io, anySignal([io.signal, ssh.lost]));
+  const target = await connect(access, choice, io, AbortSignal.any([io.signal, ssh.lost]));
   return {
     ...target,
     explain: async (error) => {

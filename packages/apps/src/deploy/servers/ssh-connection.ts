@@ -154,9 +154,9 @@ export class SshConnection {
       this.#runAsRoot(action, ["sh", "-euc", script], Readable.from([]), pipe).finally(() =>
         pipe.end(),
       ),
-      receiver.#runAsRoot(action, [...LOCK, "sh", "-euc", receiverScript], pipe).finally(() =>
-        pipe.destroy(),
-      ),
+      receiver
+        .#runAsRoot(action, [...LOCK, "sh", "-euc", receiverScript], pipe)
+        .finally(() => pipe.destroy()),
     ]);
     this.#io.signal.throwIfAborted();
     throwAll(results.flatMap((one): unknown[] => (one.status === "rejected" ? [one.reason] : [])));

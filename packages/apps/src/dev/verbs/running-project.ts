@@ -1,6 +1,5 @@
 /** Finds the project that a verb is about, and its containers. */
 import { resolve } from "node:path";
-import { anySignal } from "@sagong/base";
 import { type Io, rewriteCommandHints } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
@@ -46,7 +45,7 @@ export async function withRunningProject<T>(
   const record = await findRecord(choice, io);
   if (!record?.runs || !(await isClusterRunning(dataDir, context))) return undefined;
   return withProjectSession({ dataDir, namespace: record.namespace }, io, async (whole) => {
-    const signal = anySignal([whole.signal, io.signal]);
+    const signal = AbortSignal.any([whole.signal, io.signal]);
     const session = { ...whole, signal, calls: whole.calls.withSignal(signal) };
     const { label } = record;
     return work({ session, label, apps: await listApps(session, label), isDeployed: false });

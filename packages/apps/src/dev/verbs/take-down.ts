@@ -1,6 +1,5 @@
 /** Stops an app, and removes its containers and volumes. */
 import { ifFound } from "@sagong/api";
-import { anySignal } from "@sagong/base";
 import { dataKindOf } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
@@ -47,7 +46,7 @@ export async function down(
   const cluster = await open();
   try {
     await withProjectSession(place, io, async (session) => {
-      const signal = anySignal([session.signal, io.signal]);
+      const signal = AbortSignal.any([session.signal, io.signal]);
       await progress.step(`Stopping ${name}`, () =>
         removeApp({ ...session, signal }, place, { waits: true }),
       );

@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { syncPaths } from "./sync-paths.js";
 import { watchPath } from "./watch-path.js";
@@ -108,7 +108,10 @@ async function checkBurst(burst: Burst): Promise<void> {
 }
 
 it("keeps the copy equal to its source after random bursts of changes", async () => {
-  const bursts = fc.sample(fc.array(someChange, { minLength: 4, maxLength: 16, size: "max" }), 75);
+  const bursts = await fc.sample(
+    fc.array(someChange, { minLength: 4, maxLength: 16, size: "max" }),
+    { numRuns: 75 },
+  );
   // The bursts run side by side, because they mostly wait.
   const results = await Promise.allSettled(bursts.map(checkBurst));
   const failed = results.flatMap((result, at) =>

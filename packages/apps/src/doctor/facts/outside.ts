@@ -2,7 +2,7 @@
 import { Resolver } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { anySignal, type Clock, errorText, hasCode, hostAndPort } from "@sagong/base";
+import { type Clock, errorText, hasCode, hostAndPort } from "@sagong/base";
 import { OutgoingSettings } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import type { DnsFacts, EndpointFacts, RegistryFacts } from "@sagong/insight/doctor";
@@ -129,7 +129,7 @@ async function probeRegistry(
   );
   const http = new HttpClient({ settings, connectLimit: { clock, msMax: REGISTRY_LIMIT_MS } });
   try {
-    const signal = anySignal([late.signal, stopped]);
+    const signal = AbortSignal.any([late.signal, stopped]);
     const { isRegistry, status, date } = await new RegistryClient(endpoint, {
       http,
       signal,

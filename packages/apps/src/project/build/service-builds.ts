@@ -1,6 +1,5 @@
 /** Brings the images of a project's services up to date, side by side. */
 import { availableParallelism } from "node:os";
-import { anySignal } from "@sagong/base";
 import { runForOutput } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
@@ -41,7 +40,7 @@ export class ServiceBuilds {
 
   constructor(workloads: readonly Workload[], options: ServiceBuildsOptions) {
     this.startedMs = options.clock.wallMs();
-    const signal = anySignal([options.io.signal, this.#ending.signal]);
+    const signal = AbortSignal.any([options.io.signal, this.#ending.signal]);
     this.#options = { ...options, io: { ...options.io, signal } };
     this.#planned = planBuilds(workloads, readDockerfile);
     this.#bases = this.#planned.flatMap((one) => findNeededBuilds(one, this.#planned));

@@ -21,14 +21,6 @@ const BUNDLES: readonly string[] = [
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
- * Available since Node 22.15. Needed on macOS and Windows, which do not keep the system's
- * certificates in a file.
- */
-const { getCACertificates } = tls as {
-  readonly getCACertificates?: (type: "system") => readonly string[];
-};
-
-/**
  * Returns the certificates as PEM. Reads `SSL_CERT_FILE` and `SSL_CERT_DIR`, which replace the
  * system's files. A file that cannot be read counts as empty, as in Go.
  */
@@ -36,7 +28,8 @@ export function readAuthorities(env: Environment): readonly string[] {
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: folders } = env;
   const texts = (file ? [file] : BUNDLES).map(readText).filter((text) => text !== "");
   const inFolders = (folders?.split(delimiter) ?? []).flatMap(certificateFiles).map(readText);
-  const ofSystem = IS_LINUX ? [] : (getCACertificates?.("system") ?? []);
+  // macOS and Windows do not keep the system's certificates in a file.
+  const ofSystem = IS_LINUX ? [] : tls.getCACertificates("system");
   const all = [...tls.rootCertificates, ...texts.slice(0, 1), ...inFolders, ...ofSystem];
   return [...new Set(all.flatMap((text) => text.match(CERTIFICATE) ?? []))];
 }

@@ -11,23 +11,21 @@ export interface CommandFlags extends ProjectFlags {
 
 /** All words after the service belong to the command, including flags. */
 export function addCommandFlags(program: Program): Program {
-  return (
-    program
-      .passThroughOptions()
-      .option(
-        "-T, --no-TTY",
-        "do not give the command a terminal (default: only if this one has one)",
-      )
-      .option(
-        "-e, --env <name[=value]>",
-        "set a variable; without a value, to that in this shell; may be repeated",
-        parseVariableFlag,
-      )
-      .option("-w, --workdir <folder>", "working folder of the command")
-      // Both flags are on by default. Docker users type them anyway.
-      .addOption(new Option("-i, --interactive").hideHelp())
-      .addOption(new Option("-t, --tty").hideHelp())
-  );
+  return program
+    .passThroughOptions()
+    .option(
+      "-T, --no-TTY",
+      "do not give the command a terminal (default: only if this one has one)",
+    )
+    .option(
+      "-e, --env <name[=value]>",
+      "set a variable; without a value, to that in this shell; may be repeated",
+      parseVariableFlag,
+    )
+    .option("-w, --workdir <folder>", "working folder of the command")
+    // Both flags are on by default. Docker users type them anyway.
+    .addOption(new Option("-i, --interactive").hideHelp())
+    .addOption(new Option("-t, --tty").hideHelp());
 }
 
 /** The words after the service. Users of kubectl put `--` before them. */

@@ -10,7 +10,6 @@ import {
   type RunningProject,
   withRunningProject,
 } from "@sagong/apps/dev";
-import { anySignal } from "@sagong/base";
 import { EXIT_OK, type Io, rewriteCommandHints, styleOf } from "@sagong/base/terminal";
 import { Option, type Command as Program } from "commander";
 import { createProgram } from "../../command-line.js";
@@ -63,7 +62,7 @@ async function requestPublishedPorts(
     return new Map();
   }
   const request: PortsRequest = { kind: "ports" };
-  const signal = anySignal([io.signal, AbortSignal.timeout(ASK_LIMIT_MS)]);
+  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(ASK_LIMIT_MS)]);
   const answer = await requestFromProjectProcess(host, request, { print: io.err, signal });
   return new Map(Object.entries(answer as PortsAnswer)); // The request determines the type.
 }

@@ -2,7 +2,7 @@
  * `sagong kv watch`: prints events, and optionally runs a command for each. In interactive mode
  * (`-i`), lines on standard input add watches and request progress.
  */
-import { anySignal, encodeUtf8, TaskGroup } from "@sagong/base";
+import { encodeUtf8, TaskGroup } from "@sagong/base";
 import {
   CompactedError,
   type StoreWatch,
@@ -108,7 +108,7 @@ async function watchInteractively(session: Session): Promise<void> {
     failure ??= error;
     stop.abort();
   });
-  const ended = anySignal([stop.signal, session.io.signal]);
+  const ended = AbortSignal.any([stop.signal, session.io.signal]);
   try {
     while (!ended.aborted) {
       const line = await readLineUntilAborted(session, ended);

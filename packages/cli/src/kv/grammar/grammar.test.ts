@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@sagong/base";
 import { CompareResult, CompareTarget } from "@sagong/kv/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { KvError } from "../kv-error.js";
 import { parseCompare } from "./parse-compare.js";
@@ -38,9 +38,9 @@ describe("splitWords", () => {
     expect(captureError(() => splitWords("put 'a"))).toMatch(/^3 invalid syntax/);
   });
 
-  it("splitWords() round-trips words that were joined by spaces", () => {
+  it("splitWords() round-trips words that were joined by spaces", async () => {
     const word = fc.stringMatching(/^[a-z0-9/=-]+$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word), (words) => {
         expect(splitWords(words.join("  "))).toEqual(words);
       }),

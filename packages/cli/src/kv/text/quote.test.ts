@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fromByteString, toByteString } from "./byte-string.js";
 import { quote, unquoteAt } from "./quote.js";
@@ -18,8 +18,8 @@ describe("quote", () => {
     expect(quote(encodeUtf8("사공 😀 \ufffd"))).toBe('"사공 😀 \ufffd"');
   });
 
-  it("unquoteAt() reads back what quote() wrote, for all bytes", () => {
-    fc.assert(
+  it("unquoteAt() reads back what quote() wrote, for all bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const text = toByteString(encodeUtf8(quote(bytes)));
         const unquoted = unquoteAt(text, 0);

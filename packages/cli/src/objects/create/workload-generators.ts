@@ -23,7 +23,7 @@ export const DEPLOYMENT: Generator<DeploymentFlags> = {
   aliases: ["deploy"],
   about: "a deployment: identical pods that are kept running",
   usage: "--image=IMAGE [--replicas=N] [--port=PORT] [-- COMMAND [args...]]",
-  example: "sagong create deployment web --image=node:20 --replicas=2 -- node server.js",
+  example: "sagong create deployment web --image=node:26 --replicas=2 -- node server.js",
   options: [
     option(
       "--image <image>",

@@ -7,7 +7,7 @@ import {
   type Resource,
 } from "@sagong/api";
 import { changedFields } from "@sagong/api/patch";
-import { assertDefined, groupBy } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import { formatObjectName } from "../discovery.js";
 import { ObjectError } from "../object-error.js";
 import type { RecentChange } from "../object-history-types.js";
@@ -91,9 +91,9 @@ async function findTargets(
   const notes = excepted
     .filter((about) => !changed.has(about))
     .map((about) => `${about} is left out, but has no changes to undo: check its name`);
-  const ofOthers = groupBy(others, idOf);
+  const ofOthers = Map.groupBy(others, idOf);
   const targets: Target[] = [];
-  for (const [id, own] of groupBy(undone, idOf)) {
+  for (const [id, own] of Map.groupBy(undone, idOf)) {
     const { resource, namespace, name } = assertDefined(own[0], "a group has a change");
     const about = formatObjectName(resource, name);
     if (excepted.includes(about) || excepted.includes(`namespace/${namespace}`)) continue;

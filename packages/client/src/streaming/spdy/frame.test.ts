@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   dataFrame,
@@ -35,8 +35,8 @@ const sent = fc.oneof(
 );
 
 describe("FrameReader", () => {
-  it("reads the same frames however their bytes are split", () => {
-    fc.assert(
+  it("reads the same frames however their bytes are split", async () => {
+    await fc.assert(
       fc.property(
         fc.array(sent, { maxLength: 10 }),
         fc.integer({ min: 1, max: 400 }),

@@ -1,5 +1,5 @@
 import { constants, createDeflate, type Deflate } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HeaderReader, HeaderWriter } from "./header-block.js";
 import { HEADER_DICTIONARY } from "./header-dictionary.js";
@@ -19,8 +19,8 @@ describe("HeaderReader", () => {
     },
   );
 
-  it("reads what HeaderWriter writes, block after block", () => {
-    fc.assert(
+  it("reads what HeaderWriter writes, block after block", async () => {
+    await fc.assert(
       fc.property(fc.array(headers, { maxLength: 6 }), (blocks) => {
         const writer = new HeaderWriter();
         const reader = new HeaderReader();

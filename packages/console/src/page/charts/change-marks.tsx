@@ -1,5 +1,4 @@
 /** The changes of an object, as lines over its chart. Pointing at one, or its focus, shows details. */
-import { groupBy } from "@sagong/base";
 import type { JSX } from "preact";
 import type { ChangeMark } from "../../protocol/timeline.js";
 import { clockText } from "../ui/time.js";
@@ -20,7 +19,7 @@ export function ChangeMarks({ changes, startMs, endMs }: ChangeMarksProps): JSX.
   const shareOf = ({ atMs }: ChangeMark): number =>
     Math.min(1, (atMs - startMs) / (endMs - startMs));
   const shown = changes.filter(({ atMs }) => atMs >= startMs);
-  const groups = [...groupBy(shown, (change) => Math.round(shareOf(change) * PARTS))];
+  const groups = [...Map.groupBy(shown, (change) => Math.round(shareOf(change) * PARTS))];
   return (
     <div class="chart-marks">
       {groups.toReversed().map(([part, group]) => (

@@ -19,7 +19,7 @@ import type { Ingress } from "@sagong/api/gen/networking-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { type LabelMatcher, labelMatcher } from "@sagong/api/selectors";
 import { hasEnded } from "@sagong/api/types";
-import { addToGroup, groupBy } from "@sagong/base";
+import { addToGroup } from "@sagong/base";
 import { podSpecOf, referencesOf } from "../../references/references-of.js";
 import { serviceAddressesOf } from "../../references/service-addresses.js";
 import type { WorkloadObject } from "./workload.js";
@@ -41,7 +41,7 @@ export function findAffected(
   all: readonly TypedObject[],
   changed: readonly TypedObject[],
 ): Affected {
-  const groups = groupBy(all, likenessOf);
+  const groups = Map.groupBy(all, likenessOf);
   const distinct = [...groups.values()].flatMap(([first]) => first ?? []);
   const listeners = new Map<string, TypedObject[]>();
   for (const one of distinct)
@@ -165,7 +165,7 @@ function createSelectorSearch(
     labels: podLabelsOf(one),
     selects: matcherOf(one),
   });
-  const namespaces = groupBy(all.map(sidesOf), ({ one }) => one.object.metadata.namespace);
+  const namespaces = Map.groupBy(all.map(sidesOf), ({ one }) => one.object.metadata.namespace);
   return (one) => {
     const { labels, selects } = sidesOf(one);
     if (!labels && !selects) return [];

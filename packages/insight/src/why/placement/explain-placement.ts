@@ -4,7 +4,6 @@
  */
 import { NODES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { groupBy } from "@sagong/base";
 import type { Plugins } from "@sagong/scheduler/framework";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
 import { type Answer, nameOf, problemAnswer } from "../answer.js";
@@ -91,7 +90,7 @@ export function explainBlockers(nodes: readonly NodeFit[]): readonly Answer[] {
   const found = withoutReserved(nodes)
     .toSorted(byNearness)
     .flatMap(({ node, obstacles }) => obstacles.map((obstacle) => ({ node, obstacle })));
-  return [...groupBy(found, ({ obstacle }) => obstacle.key).values()].flatMap((kind) => {
+  return [...Map.groupBy(found, ({ obstacle }) => obstacle.key).values()].flatMap((kind) => {
     const [nearest, ...others] = kind.toSorted(
       (a, b) => shortfallOf(a.obstacle) - shortfallOf(b.obstacle),
     );

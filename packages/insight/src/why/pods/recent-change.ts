@@ -24,7 +24,7 @@ import {
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
-import { groupBy, isRecord } from "@sagong/base";
+import { isRecord } from "@sagong/base";
 import type { ObjectReference } from "../../references/object-reference.js";
 import { referencesOf } from "../../references/references-of.js";
 import {
@@ -349,7 +349,10 @@ function suspectedReferenceChanges(
   const sources = references.filter(
     ({ resource }) => resource === CONFIG_MAPS || resource === SECRETS,
   );
-  const named = groupBy(sources, ({ resource, name }) => `${resource.kind.toLowerCase()}/${name}`);
+  const named = Map.groupBy(
+    sources,
+    ({ resource, name }) => `${resource.kind.toLowerCase()}/${name}`,
+  );
   return [...named].flatMap(([about, [first]]) => {
     if (!first) return [];
     const { resource, namespace, name } = first;

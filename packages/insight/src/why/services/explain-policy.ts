@@ -15,7 +15,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
 import { hasEnded } from "@sagong/api/types";
-import { formatCount, groupBy } from "@sagong/base";
+import { formatCount } from "@sagong/base";
 import {
   evaluatePolicies,
   type PolicyLookup,
@@ -114,7 +114,7 @@ function explainAllowedPeers(
   const named = (ingress ?? []).flatMap(({ ports = [] }) =>
     ports.filter((port) => port.kind === "range"),
   );
-  const groups = groupBy(held, (pod) => {
+  const groups = Map.groupBy(held, (pod) => {
     const { pod: _pod, ...standing } = known.standingOf(addressOf(pod)) ?? {};
     return JSON.stringify([standing, portsOf(pod)]);
   });

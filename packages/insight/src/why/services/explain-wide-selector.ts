@@ -2,7 +2,6 @@
 import { type KubeObject, REPLICA_SETS, type Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
-import { groupBy } from "@sagong/base";
 import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { explainTargetPorts, type UsedPorts } from "./explain-target-ports.js";
@@ -21,7 +20,7 @@ export function explainWideSelector(
   const samples = onePerOwner(ready);
   if (samples.length < 2) return undefined;
   const workloads = [
-    ...groupBy(
+    ...Map.groupBy(
       samples,
       (pod) => workloadOf(facts, pod) ?? JSON.stringify(pod.metadata.labels),
     ).values(),

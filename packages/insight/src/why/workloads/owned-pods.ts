@@ -3,7 +3,7 @@ import { type KubeObject, NODES, PODS, type Stored } from "@sagong/api";
 import { hasFinished } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady, volumeClaimNames } from "@sagong/api/types";
-import { compareText, formatCount, groupBy } from "@sagong/base";
+import { compareText, formatCount } from "@sagong/base";
 import {
   type Answer,
   combineProblems,
@@ -104,7 +104,7 @@ export function explainPodProblems(facts: Facts, pods: readonly Stored<Pod>[]): 
 
 /** Explains the oldest of all unready pods in the same state. Each costs a log, events or a placement. */
 function explainByState(facts: Facts, unready: readonly Stored<Pod>[]): readonly Answer[] {
-  const groups = [...groupBy(unready.toSorted(byAge), (pod) => stateKey(facts, pod)).values()];
+  const groups = [...Map.groupBy(unready.toSorted(byAge), (pod) => stateKey(facts, pod)).values()];
   const answers = groups.slice(0, MAX_EXPLAINED).flatMap(([first, ...others]) => {
     const answer = first && explainPod(facts, first);
     if (!answer || answer.isWell) return [];
@@ -147,7 +147,7 @@ function sampleReadyPods(facts: Facts, pods: readonly Stored<Pod>[]): readonly S
   // The oldest pod is the first to have old values in its variables.
   const calm = pods.filter((pod) => !hasRestarted(pod)).toSorted(byAge);
   const samples = facts.isSurvey
-    ? [...groupBy(calm, (pod) => volumeClaimNames(pod).join()).values()].flatMap(
+    ? [...Map.groupBy(calm, (pod) => volumeClaimNames(pod).join()).values()].flatMap(
         ([pod]) => pod ?? [],
       )
     : calm;

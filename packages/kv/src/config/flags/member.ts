@@ -188,11 +188,7 @@ export const MEMBER: FlagGroup<MemberFlags, MemberConfig> = {
     "socket-reuse-port": {
       kind: SWITCH,
       default: "false",
-      help: "Let other processes listen on the same ports (SO_REUSEPORT). Needs Node 22.12.",
-      caveat: (isWanted) =>
-        isWanted && !canSharePorts(process.versions.node)
-          ? `Node ${process.versions.node} cannot share a port, 22.12 and later can`
-          : undefined,
+      help: "Let other processes listen on the same ports (SO_REUSEPORT).",
     },
     "enable-grpc-gateway": {
       kind: SWITCH,
@@ -330,10 +326,4 @@ function checkTimes(config: MemberConfig): string | undefined {
     );
   }
   return undefined;
-}
-
-/** `reusePort` of `net.Server.listen` is available since Node 22.12 and 23.1. */
-function canSharePorts(version: string): boolean {
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  return major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
 }

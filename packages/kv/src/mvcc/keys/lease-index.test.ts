@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { IndexRecord, LeaseRevocation } from "../../gen/store.js";
 import { keysOfLease } from "../../testing/keys-of-lease.js";
@@ -29,7 +29,7 @@ function withManyKeys(): StateFixture {
   return fixture;
 }
 
-it("a key belongs to the lease of its last put, also after compactions and restarts", () => {
+it("a key belongs to the lease of its last put, also after compactions and restarts", async () => {
   const step = fc.record({
     kind: fc.constantFrom("put", "put", "put", "put", "delete", "revoke", "compact", "restart"),
     key: fc.constantFrom(...KEYS),
@@ -59,7 +59,7 @@ it("a key belongs to the lease of its last put, also after compactions and resta
       expect(KEYS.map((one) => store.get(one)?.lease)).toEqual(KEYS.map((one) => model.get(one)));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 it("a compaction frees the files of a revoked lease", () => {
@@ -82,7 +82,7 @@ it("a start builds the lease index if an earlier release has written the index's
   expect(keysOfLease(fixture.reopen().store, 1n)).toEqual(MANY_KEYS);
 });
 
-it("a lease has a key in a gap of the permissions exactly if they do not cover that key", () => {
+it("a lease has a key in a gap of the permissions exactly if they do not cover that key", async () => {
   const fixture = new StateFixture();
   for (const [i, key] of KEYS.entries()) {
     fixture.grant(BigInt(i + 1), 60);
@@ -96,5 +96,5 @@ it("a lease has a key in a gap of the permissions exactly if they do not cover t
       KEYS.map((_, i) => gaps.some((gap) => fixture.store.leases.hasKeys(BigInt(i + 1), gap))),
     ).toEqual(KEYS.map((key) => !spans.covers(keyRange(key, ""))));
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });

@@ -208,7 +208,7 @@ describe("an ingress", () => {
 
   it("proxies HTTP/2 with trailers to HTTP/2 backends, as gRPC requires", async () => {
     const server = createHttp2Server();
-    server.on("stream", (stream, headers) => {
+    server.on("stream", (stream: ServerHttp2Stream, headers) => {
       stream.respond(
         { ":status": 200, "x-path": headers[":path"], "x-te": headers["te"] },
         { waitForTrailers: true },

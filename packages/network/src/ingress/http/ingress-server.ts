@@ -3,7 +3,11 @@
  * by another program, the server retries until the port is free.
  */
 import { once } from "node:events";
-import { createServer as createHttp2Server, type ServerHttp2Session } from "node:http2";
+import {
+  createServer as createHttp2Server,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from "node:http2";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import {
   browserPortOf,
@@ -78,7 +82,7 @@ export class IngressServer {
       maxHeaderListPairs: 256,
       settings: { maxConcurrentStreams: STREAMS_MAX, maxHeaderListSize: HEADER_BYTES },
     });
-    http2.on("stream", (stream, headers) => {
+    http2.on("stream", (stream: ServerHttp2Stream, headers) => {
       stream.on("error", () => {}); // The client disconnected. The end of the response reports this.
       try {
         this.#handle(new Http2Exchange(stream, headers));

@@ -1,7 +1,7 @@
 /** Tests the annotations of ingress-nginx through a running ingress. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request } from "node:http";
-import { connect, createServer as createHttp2Server } from "node:http2";
+import { connect, createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { EVENTS, INGRESSES, SECRETS } from "@sagong/api";
 import {
   type IngressCluster,
@@ -289,7 +289,7 @@ describe("limits", () => {
     "refuse a large body in each framing, and never end it for the service %s",
     async (service) => {
       if (service === "h2c") {
-        const server = createHttp2Server().on("stream", (stream) => {
+        const server = createHttp2Server().on("stream", (stream: ServerHttp2Stream) => {
           let bytes = 0;
           stream.on("data", (part: Buffer) => (bytes += part.length));
           stream.on("end", () => {

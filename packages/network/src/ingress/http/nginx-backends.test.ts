@@ -6,6 +6,7 @@ import {
   constants,
   createServer as createHttp2Server,
   createSecureServer,
+  type ServerHttp2Stream,
 } from "node:http2";
 import { createServer as createTlsServer } from "node:https";
 import { INGRESS_CLASSES, INGRESSES, SECRETS } from "@sagong/api";
@@ -66,7 +67,9 @@ describe("backend-protocol", () => {
 
   it.each(["grpc", "grpcs"])("%s forwards an error that has only headers", async (service) => {
     const server = service === "grpc" ? createHttp2Server() : createSecureServer(pair);
-    server.on("stream", (stream) => stream.respond({ "grpc-status": "5" }, { endStream: true }));
+    server.on("stream", (stream: ServerHttp2Stream) =>
+      stream.respond({ "grpc-status": "5" }, { endStream: true }),
+    );
     await cluster.serve(service, [await cluster.listen(server)]);
     await serve(service, { "backend-protocol": service.toUpperCase() }, { service });
     const session = connect(`https://127.0.0.1:${cluster.ingress.ports.https}`, {

@@ -7,7 +7,7 @@
  * I2 Within a transaction nothing is used before it exists, or deleted while it is still used.
  */
 import { ipFamilyOf } from "@sagong/api/meta";
-import { groupBy, pushAll } from "@sagong/base";
+import { pushAll } from "@sagong/base";
 import type { PodPolicies } from "../plan/pod-policies.js";
 import type { TrafficChange } from "../plan/traffic-plan.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
@@ -175,7 +175,7 @@ export class PolicyTable {
     elements: readonly Element[],
     textOf: (element: Element) => string,
   ): readonly string[] {
-    return [...groupBy(elements, ({ set }) => set)].map(([set, own]) =>
+    return [...Map.groupBy(elements, ({ set }) => set)].map(([set, own]) =>
       this.#line(command, `${set} { ${own.map(textOf).join(", ")} }`),
     );
   }

@@ -1,7 +1,7 @@
 import { BlockList, isIPv4 } from "node:net";
 import type { IPBlock, NetworkPolicyPeer, NetworkPolicyPort } from "@sagong/api/gen/networking-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { namespaceObject, podObject, policyObject } from "../testing/objects.js";
 import { connectionsOf, type ClusterState, world } from "../testing/random-worlds.js";
@@ -23,8 +23,8 @@ function applyDifferences(plan: TrafficPlan, now: ClusterState, before?: Cluster
 }
 
 describe("evaluatePolicies()", () => {
-  it("agrees with the specification after any change", () => {
-    fc.assert(
+  it("agrees with the specification after any change", async () => {
+    await fc.assert(
       fc.property(world, world, (before, now) => {
         const plan = new TrafficPlan();
         applyDifferences(plan, before);
@@ -59,8 +59,8 @@ describe("evaluatePolicies()", () => {
 });
 
 describe("TrafficPlan", () => {
-  it("takeChange() returns the difference from the previous state", () => {
-    fc.assert(
+  it("takeChange() returns the difference from the previous state", async () => {
+    await fc.assert(
       fc.property(world, world, (before, now) => {
         const [plan, fresh] = [new TrafficPlan(), new TrafficPlan()];
         const known = new Map<string, PodPolicies | undefined>();

@@ -8,7 +8,7 @@ import type {
   NetworkPolicyPort,
   NetworkPolicySpec,
 } from "@sagong/api/gen/networking-v1";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Connection } from "../plan/predict-decision.js";
 
 export interface ClusterState {

@@ -32,9 +32,10 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
   // Both kinds run in parallel, because they mostly wait for small programs. Each has its own
   // network, and its tests run in order.
   const beside = { concurrent: true, timeout: TIMEOUT_MS };
+  const inOrder = { concurrent: false };
   describe.skipIf(!canCreateNetworkNamespaces()).each(kinds)(`${name}: %s`, beside, (kind) => {
     const haveOwn = kind === "pods with addresses of their own";
-    const itWithOwn = haveOwn ? it.sequential : it.skip;
+    const itWithOwn = haveOwn ? it : it.skip;
     let network: ServiceNetwork;
     let client: NetworkPeer;
     let pods: readonly [Pod, Pod];
@@ -76,15 +77,19 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
     const ask = async (target: Target, by = client): Promise<string> =>
       serversOf(await by.ask(target, MANY));
 
-    it.sequential("balances a cluster IP over its endpoints, from the node and from pods", async () => {
-      const proxy = await start();
-      await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"))));
-      expect(await ask(at(CLUSTER_IP.IPv4))).toBe("a b");
-      // A pod can also reach itself.
-      expect(await ask(at(CLUSTER_IP.IPv4), pods[0].peer)).toBe("a b");
-    });
+    it(
+      "balances a cluster IP over its endpoints, from the node and from pods",
+      inOrder,
+      async () => {
+        const proxy = await start();
+        await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"))));
+        expect(await ask(at(CLUSTER_IP.IPv4))).toBe("a b");
+        // A pod can also reach itself.
+        expect(await ask(at(CLUSTER_IP.IPv4), pods[0].peer)).toBe("a b");
+      },
+    );
 
-    it.sequential("follows changes, and keeps connections to the remaining endpoints", async () => {
+    it("follows changes, and keeps connections to the remaining endpoints", inOrder, async () => {
       const proxy = await start();
       await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("a"))));
       expect(await client.openConnection("one", at(CLUSTER_IP.IPv4))).toMatchObject({
@@ -100,51 +105,65 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("b");
     });
 
-    it.sequential("rejects connections if there are no endpoints, and drops them if all endpoints are remote", async () => {
-      const proxy = await start();
-      const web = exampleRule("web", []);
-      await proxy.apply(changeSettingRules(web));
-      expect(await ask(at(CLUSTER_IP.IPv4))).toBe("ECONNREFUSED");
-      expect(await ask(at(CLUSTER_IP.IPv4, 80), pods[0].peer)).toBe("ECONNREFUSED");
-      await proxy.apply(changeSettingRules({ ...web, hasEndpoints: true }));
-      expect(serversOf(await client.probeExpectingTimeout(at(CLUSTER_IP.IPv4)))).toBe("NO_ANSWER");
-    });
-
-    it.sequential("forwards UDP, and moves a client to another endpoint when its endpoint is removed", async (test) => {
-      const proxy = await start();
-      const dns = { protocol: "UDP", port: 53 } as const;
-      await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("a"), dns)));
-      const target = at(CLUSTER_IP.IPv4, 53, "UDP");
-      expect(await client.openConnection("two", target)).toMatchObject({ server: "a" });
-      await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("b"), dns)));
-      await test.expect.poll(() => client.sendOnConnection("two")).toMatchObject({ server: "b" });
-      expect(await ask(target, pods[0].peer)).toBe("b");
-    });
-
-    it.sequential("forwards the unlisted ports of a cluster IP, or says that it cannot", async (test) => {
-      const proxy = await start();
-      const setEndpoints = (names: string): ReturnType<ServiceProxy["apply"]> =>
-        proxy.apply(
-          changeSettingRules(exampleRule("web", endpointsOf(names), { coversAllPorts: true })),
+    it(
+      "rejects connections if there are no endpoints, and drops them if all endpoints are remote",
+      inOrder,
+      async () => {
+        const proxy = await start();
+        const web = exampleRule("web", []);
+        await proxy.apply(changeSettingRules(web));
+        expect(await ask(at(CLUSTER_IP.IPv4))).toBe("ECONNREFUSED");
+        expect(await ask(at(CLUSTER_IP.IPv4, 80), pods[0].peer)).toBe("ECONNREFUSED");
+        await proxy.apply(changeSettingRules({ ...web, hasEndpoints: true }));
+        expect(serversOf(await client.probeExpectingTimeout(at(CLUSTER_IP.IPv4)))).toBe(
+          "NO_ANSWER",
         );
-      const faults = [...(await setEndpoints("a")).values()];
-      const isUnable = lacks.includes("all ports");
-      expect(faults.join().includes("only the listed")).toBe(isUnable);
-      if (isUnable) return;
-      const [tcp, udp] = [at(CLUSTER_IP.IPv4, 8080), at(CLUSTER_IP.IPv4, 8080, "UDP")];
-      expect(await client.openConnection("all", udp)).toMatchObject({ server: "a" });
-      await setEndpoints("ab");
-      expect([await ask(tcp, pods[0].peer), await ask(at(CLUSTER_IP.IPv4))]).toEqual([
-        "a b",
-        "a b",
-      ]);
-      await setEndpoints("b");
-      await test.expect.poll(() => client.sendOnConnection("all")).toMatchObject({ server: "b" });
-      await setEndpoints("");
-      expect(await ask(tcp)).toBe("ECONNREFUSED");
-    });
+      },
+    );
 
-    it.sequential("keeps session affinity across changes", async () => {
+    it(
+      "forwards UDP, and moves a client to another endpoint when its endpoint is removed",
+      inOrder,
+      async (test) => {
+        const proxy = await start();
+        const dns = { protocol: "UDP", port: 53 } as const;
+        await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("a"), dns)));
+        const target = at(CLUSTER_IP.IPv4, 53, "UDP");
+        expect(await client.openConnection("two", target)).toMatchObject({ server: "a" });
+        await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("b"), dns)));
+        await test.expect.poll(() => client.sendOnConnection("two")).toMatchObject({ server: "b" });
+        expect(await ask(target, pods[0].peer)).toBe("b");
+      },
+    );
+
+    it(
+      "forwards the unlisted ports of a cluster IP, or says that it cannot",
+      inOrder,
+      async (test) => {
+        const proxy = await start();
+        const setEndpoints = (names: string): ReturnType<ServiceProxy["apply"]> =>
+          proxy.apply(
+            changeSettingRules(exampleRule("web", endpointsOf(names), { coversAllPorts: true })),
+          );
+        const faults = [...(await setEndpoints("a")).values()];
+        const isUnable = lacks.includes("all ports");
+        expect(faults.join().includes("only the listed")).toBe(isUnable);
+        if (isUnable) return;
+        const [tcp, udp] = [at(CLUSTER_IP.IPv4, 8080), at(CLUSTER_IP.IPv4, 8080, "UDP")];
+        expect(await client.openConnection("all", udp)).toMatchObject({ server: "a" });
+        await setEndpoints("ab");
+        expect([await ask(tcp, pods[0].peer), await ask(at(CLUSTER_IP.IPv4))]).toEqual([
+          "a b",
+          "a b",
+        ]);
+        await setEndpoints("b");
+        await test.expect.poll(() => client.sendOnConnection("all")).toMatchObject({ server: "b" });
+        await setEndpoints("");
+        expect(await ask(tcp)).toBe("ECONNREFUSED");
+      },
+    );
+
+    it("keeps session affinity across changes", inOrder, async () => {
       const proxy = await start();
       const sticky = { affinitySeconds: 100 };
       await proxy.apply(changeSettingRules(exampleRule("web", endpointsOf("ab"), sticky)));
@@ -159,7 +178,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe(other);
     });
 
-    it.sequential("answers at node ports and external addresses", async () => {
+    it("answers at node ports and external addresses", inOrder, async () => {
       const proxy = await start();
       const addresses = {
         nodePort: 30_080,
@@ -176,7 +195,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       }
     });
 
-    it.sequential("serves node ports on every address that localhost resolves to", async () => {
+    it("serves node ports on every address that localhost resolves to", inOrder, async () => {
       const proxy = await start();
       const nodePort = 30_080;
       const web = exampleRule("web", endpointsOf("ab"), { nodePort });
@@ -193,26 +212,30 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at("127.0.0.1", nodePort))).toBe("ECONNREFUSED");
     });
 
-    it.sequential("reports an address conflict, and applies the rule once it is resolved", async () => {
-      const proxy = await start();
-      const externalIps = [haveOwn ? "198.51.100.1" : "127.64.64.1"];
-      const [target = ""] = externalIps;
-      const first = exampleRule("first", endpointsOf("a"), { externalIps });
-      const second = exampleRule("second", endpointsOf("b"), {
-        externalIps,
-        clusterIp: "10.96.0.11",
-      });
-      expect([...(await proxy.apply(changeSettingRules(first))).keys()]).toEqual([]);
-      expect([...(await proxy.apply(changeSettingRules(second))).keys()]).toEqual([
-        ruleKey(second),
-      ]);
-      expect(await ask(at(target))).toBe("a");
-      expect(await ask(at("10.96.0.11"))).toBe("b");
-      await proxy.apply(removalOf(first));
-      expect(await ask(at(target))).toBe("b");
-    });
+    it(
+      "reports an address conflict, and applies the rule once it is resolved",
+      inOrder,
+      async () => {
+        const proxy = await start();
+        const externalIps = [haveOwn ? "198.51.100.1" : "127.64.64.1"];
+        const [target = ""] = externalIps;
+        const first = exampleRule("first", endpointsOf("a"), { externalIps });
+        const second = exampleRule("second", endpointsOf("b"), {
+          externalIps,
+          clusterIp: "10.96.0.11",
+        });
+        expect([...(await proxy.apply(changeSettingRules(first))).keys()]).toEqual([]);
+        expect([...(await proxy.apply(changeSettingRules(second))).keys()]).toEqual([
+          ruleKey(second),
+        ]);
+        expect(await ask(at(target))).toBe("a");
+        expect(await ask(at("10.96.0.11"))).toBe("b");
+        await proxy.apply(removalOf(first));
+        expect(await ask(at(target))).toBe("b");
+      },
+    );
 
-    it.sequential("removes stale rules of a previous proxy at startup", async () => {
+    it("removes stale rules of a previous proxy at startup", inOrder, async () => {
       const before = await start();
       const web = exampleRule("web", endpointsOf("a"));
       const old = exampleRule("old", endpointsOf("a"), { clusterIp: "10.96.0.12" });
@@ -229,7 +252,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await client.sendOnConnection("three")).toMatchObject({ server: "a" });
     });
 
-    itWithOwn("works with IPv6", async () => {
+    itWithOwn("works with IPv6", inOrder, async () => {
       const proxy = await start();
       const v6: Partial<ServiceRule> = { family: "IPv6", clusterIp: CLUSTER_IP.IPv6 };
       const outside = { nodePort: 30_080, externalIps: ["fd00:51::1"] };
@@ -262,6 +285,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
 
     (lacks.includes("client addresses") ? it.skip : itWithOwn)(
       "shows the client's address where the service wants it kept",
+      inOrder,
       async () => {
         const proxy = await start();
         const [here, all] = [endpointsOf("a"), endpointsOf("ab")];

@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { parseBackupHook, withPipefail } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { anySignal, type Clock } from "@sagong/base";
+import { type Clock } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { OutputTail } from "./output-tail.js";
 
@@ -37,7 +37,7 @@ export async function runHook(call: HookCall, dependencies: HookDependencies): P
   const timer = clock.schedule(HOOK_TIMEOUT_MS, () =>
     timeout.abort(new Error(`${about} did not end within ${HOOK_TIMEOUT_MS / 3_600_000} hours`)),
   );
-  const signal = anySignal([dependencies.signal, timeout.signal]);
+  const signal = AbortSignal.any([dependencies.signal, timeout.signal]);
   const close = (): void => child.close();
   signal.addEventListener("abort", close);
   const stderr = new OutputTail(child.stderr, STDERR_MAX_BYTES);

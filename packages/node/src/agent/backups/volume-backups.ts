@@ -13,7 +13,7 @@ import {
 } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { anySignal, errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
+import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
 import { RequestLimit, WorkQueue } from "@sagong/client/controller";
@@ -100,7 +100,7 @@ export class VolumeBackups {
         return commitRestore(folder, clock.wallMs());
       });
     }
-    const either = anySignal([signal, this.#closing.signal]);
+    const either = AbortSignal.any([signal, this.#closing.signal]);
     const repository = this.#openRepository(key, parseBackupSettings(request.entries), either);
     if (request.action === "list") return { snapshots: await repository.list() };
     const choice = { ...request, folder: this.#folderOf(request.volume) };

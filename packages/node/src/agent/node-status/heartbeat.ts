@@ -10,7 +10,7 @@ import { heartbeatTimeoutError, heartbeatTimeoutMs } from "@sagong/api/extension
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ContainerImage, Node } from "@sagong/api/gen/core-v1";
 import { microTimeText } from "@sagong/api/meta";
-import { anySignal, type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
+import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
   diffExtendedResources,
@@ -146,7 +146,9 @@ export class Heartbeat {
     const late = new AbortController();
     const giveUp = (): void => late.abort(new Error(`no answer within ${limitMs} ms`));
     const timer = limitMs === undefined ? undefined : clock.schedule(limitMs, giveUp);
-    const signal = timer ? anySignal([this.#requests.signal, late.signal]) : this.#requests.signal;
+    const signal = timer
+      ? AbortSignal.any([this.#requests.signal, late.signal])
+      : this.#requests.signal;
     try {
       const node = await this.#syncNode(signal);
       if (!node) return;

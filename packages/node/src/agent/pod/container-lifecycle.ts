@@ -12,7 +12,7 @@ import {
 } from "@sagong/api/extensions";
 import type { Container, EphemeralContainer, Pod } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
-import { anySignal, type Clock, type Logger } from "@sagong/base";
+import { type Clock, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig } from "../runtime/model/container-config.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
@@ -169,7 +169,7 @@ export class ContainerLifecycle {
     const isDone = await this.#runHook(container, "preStop", {
       containerId,
       timeoutMs: graceMs,
-      signal: anySignal([signal, killing]),
+      signal: AbortSignal.any([signal, killing]),
     });
     if (!isDone) {
       event({
@@ -281,7 +281,7 @@ export class ContainerLifecycle {
   ): Promise<void> {
     if (!container.lifecycle?.postStart) return;
     const { runtime, event } = this.#dependencies;
-    const signal = anySignal([this.#options.signal, this.#options.ending, abandoned]);
+    const signal = AbortSignal.any([this.#options.signal, this.#options.ending, abandoned]);
     const call = { containerId, timeoutMs: POST_START_TIMEOUT_MS, signal };
     if ((await this.#runHook(container, "postStart", call)) || signal.aborted) return;
     const reason = "FailedPostStartHook";

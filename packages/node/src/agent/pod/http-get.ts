@@ -8,7 +8,7 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { isIPv6 } from "node:net";
 import type { Container, HTTPGetAction } from "@sagong/api/gen/core-v1";
-import { anySignal, type Clock, KUBERNETES_VERSION } from "@sagong/base";
+import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
 import { dialError } from "../runtime/dial-error.js";
 import { portNumber } from "./port-number.js";
 
@@ -46,7 +46,7 @@ export async function httpGet(
   const timer = clock.schedule(timeoutMs, () =>
     limit.abort(new Error("context deadline exceeded (Client.Timeout exceeded)")),
   );
-  const aborted = signal ? anySignal([signal, limit.signal]) : limit.signal;
+  const aborted = signal ? AbortSignal.any([signal, limit.signal]) : limit.signal;
   let url = first;
   try {
     for (let redirects = 0; ; redirects++) {

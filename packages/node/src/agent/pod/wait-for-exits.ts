@@ -1,4 +1,4 @@
-import { anySignal, type Clock, sleep } from "@sagong/base";
+import { type Clock, sleep } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
 export interface ExitWait {
@@ -22,7 +22,7 @@ export async function waitForExits(
       const all = await runtime.listContainers();
       if (!all.some(({ id, phase }) => containerIds.includes(id) && phase !== "exited")) return;
       const leftMs = Math.max(0, untilMs - clock.monotonicMs());
-      await sleep(clock, leftMs, anySignal([signal, changed.signal]));
+      await sleep(clock, leftMs, AbortSignal.any([signal, changed.signal]));
     } finally {
       unsubscribe();
     }

@@ -1,5 +1,5 @@
 /** Generates a key for a pod, and creates the PodCertificateRequest. The key never leaves the node. */
-import { generateKeyPair, type KeyPairKeyObjectResult } from "node:crypto";
+import { generateKeyPair, type KeyObject } from "node:crypto";
 import { promisify } from "node:util";
 import { NODES, POD_CERTIFICATE_REQUESTS, SERVICE_ACCOUNTS, type Stored } from "@sagong/api";
 import type { Pod, PodCertificateProjection } from "@sagong/api/gen/core-v1";
@@ -13,7 +13,9 @@ export interface OpenRequest {
 }
 
 const generate = promisify(generateKeyPair);
-const GENERATORS: Readonly<Record<string, () => Promise<KeyPairKeyObjectResult>>> = {
+const GENERATORS: Readonly<
+  Record<string, () => Promise<Record<"publicKey" | "privateKey", KeyObject>>>
+> = {
   RSA3072: () => generate("rsa", { modulusLength: 3_072 }),
   RSA4096: () => generate("rsa", { modulusLength: 4_096 }),
   ECDSAP256: () => generate("ec", { namedCurve: "P-256" }),

@@ -3,7 +3,6 @@ import { NODES, type Stored } from "@sagong/api";
 import { parseSentImage } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import { anySignal } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
 import type { ImageSource } from "../../images/pull/image-source.js";
@@ -30,7 +29,7 @@ export async function* findHolders(
   const { items } = await search.client.list(NODES, { signal: search.signal });
   const waiting = agentsToAsk(items, image, search.self)[Symbol.iterator]();
   const ended = new AbortController();
-  const signal = anySignal([search.signal, ended.signal]);
+  const signal = AbortSignal.any([search.signal, ended.signal]);
   const asked = new Map<NodeSource, Promise<readonly [NodeSource, HolderAnswer]>>();
   const askNext = (): void => {
     const { value: agent } = waiting.next();

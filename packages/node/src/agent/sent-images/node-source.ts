@@ -5,7 +5,7 @@
 import type { IncomingMessage } from "node:http";
 import { MESSAGE_PARTS } from "@sagong/api";
 import { imageActionPath } from "@sagong/api/extensions";
-import { anySignal, type Clock, errorText } from "@sagong/base";
+import { type Clock, errorText } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
 import { MANIFEST_BYTES_MAX } from "../../images/format/manifest.js";
 import { ImageError, NoConnectionError } from "../../images/image-error.js";
@@ -67,7 +67,7 @@ export class NodeSource implements ImageSource {
     const silence = new Error(`nothing came for ${SILENCE_MS_MAX / 1000} s`);
     const late = new AbortController();
     const timer = clock.schedule(SILENCE_MS_MAX, () => late.abort(silence));
-    const signal = anySignal([outer, late.signal]);
+    const signal = AbortSignal.any([outer, late.signal]);
     try {
       const request = { ...this.#agent, path, method: "POST", signal };
       const { answer } = await requestAgent(request, readNodeClient());

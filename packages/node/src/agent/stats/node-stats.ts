@@ -1,7 +1,7 @@
 /** Resource usage of this node's pods, for clients of its agent. */
 import { cpus, freemem, totalmem, uptime } from "node:os";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Clock, errorText, groupBy, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { StatsSummary, UsageReport } from "@sagong/client/agent";
 import { ControlGroup } from "../runtime/cgroups/control-group.js";
 import { type MachineLimits, readMachineLimits } from "../runtime/cgroups/machine-limits.js";
@@ -98,7 +98,9 @@ export class NodeStats {
       memory: all.reduce((total, { memoryBytes }) => total + memoryBytes, 0),
     });
     const uids = new Map((await runtime.listPodSandboxes()).map((one) => [one.id, one.config.uid]));
-    const byPod = groupBy(await runtime.listContainers(), ({ sandboxId }) => uids.get(sandboxId));
+    const byPod = Map.groupBy(await runtime.listContainers(), ({ sandboxId }) =>
+      uids.get(sandboxId),
+    );
     const measured = pods().flatMap((pod) => {
       const own = byPod.get(pod.metadata.uid)?.flatMap(({ id }) => usage.get(id) ?? []) ?? [];
       return own.length === 0 ? [] : [[pod, sum(own)] as const];

@@ -3,7 +3,7 @@
  * provides failover, safe retries and watches that continue after lost connections. Clients created
  * by `namespace()` and `as()` share its connections.
  */
-import { anySignal, type Clock, concatBytes, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { type Clock, concatBytes, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import {
   namespacedClient,
   type RangeRequest,
@@ -83,7 +83,7 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     this.admin = new EtcdAdmin(foundation.client);
     const { parent } = foundation;
     const { signal } = this.#closing;
-    this.#closed = parent ? anySignal([parent, signal]) : signal;
+    this.#closed = parent ? AbortSignal.any([parent, signal]) : signal;
   }
 
   async get(key: string, options?: ReadOptions): Promise<Value | undefined> {

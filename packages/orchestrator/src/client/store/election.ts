@@ -1,5 +1,5 @@
 /** Leader election between programs. The leader also publishes a value. */
-import { anySignal, encodeUtf8, equalBytes } from "@sagong/base";
+import { encodeUtf8, equalBytes } from "@sagong/base";
 import { Queue, setValue } from "@sagong/kv/client";
 import { type Codec, encodeWith } from "./codec.js";
 import { type Entry, entryOf } from "./entry.js";
@@ -90,7 +90,7 @@ export class QueueElection<Value> implements Election<Value> {
 
   #signalOf(signal: AbortSignal | undefined): AbortSignal {
     const { closed } = this.#dependencies;
-    return signal ? anySignal([closed, signal]) : closed;
+    return signal ? AbortSignal.any([closed, signal]) : closed;
   }
 }
 

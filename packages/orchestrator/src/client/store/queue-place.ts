@@ -3,7 +3,7 @@
  * key is first. The key is attached to a lease and disappears with it. `etcdctl lock`, `etcdctl
  * elect` and clientv3 use the same queues.
  */
-import { anySignal, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { leave, Queue, type EtcdClient, type JoinResult } from "@sagong/kv/client";
 import type { Condition } from "./condition.js";
 import type { Lease } from "./lease.js";
@@ -62,7 +62,7 @@ export class HeldQueuePosition implements Held {
 
   constructor(parts: QueuePositionParts) {
     this.parts = parts;
-    this.lost = anySignal([parts.lease.ended, this.#given.signal]);
+    this.lost = AbortSignal.any([parts.lease.ended, this.#given.signal]);
   }
 
   get key(): string {
@@ -110,7 +110,7 @@ export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
 ): Promise<Kind | undefined> {
   const isOwnLease = typeof given === "number";
   const lease = isOwnLease ? await grant(given, signal) : given;
-  const waiting = anySignal([lease.ended, ...(signal ? [signal] : [])]);
+  const waiting = AbortSignal.any([lease.ended, ...(signal ? [signal] : [])]);
   let held: Kind | undefined;
   try {
     const queue = new Queue(client, encodeUtf8(name), waiting);

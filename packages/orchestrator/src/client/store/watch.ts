@@ -1,5 +1,5 @@
 /** Watches: a stream of key changes. */
-import { anySignal, decodeUtf8 } from "@sagong/base";
+import { decodeUtf8 } from "@sagong/base";
 import { CompactedError, type Event, EventType, type EtcdClient } from "@sagong/kv/client";
 import type { Codec } from "./codec.js";
 import { type Entry, entryOf } from "./entry.js";
@@ -78,7 +78,7 @@ export class ChangeWatch<Value> implements Watch<Value> {
 
   async *#watchWithRecovery(): AsyncGenerator<Change<Value>> {
     const { onLost, signals } = this.#dependencies;
-    const signal = anySignal([this.#stop.signal, ...signals]);
+    const signal = AbortSignal.any([this.#stop.signal, ...signals]);
     let next = this.revision + 1;
     while (!signal.aborted) {
       try {

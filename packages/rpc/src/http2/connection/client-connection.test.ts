@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../frames/error-code.js";
 import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, SettingId } from "../frames/frame.js";
@@ -308,7 +308,7 @@ describe("ClientConnection: flow control and limits", () => {
     }
   });
 
-  it("keeps its invariants and never throws, for any input in any order", () => {
+  it("keeps its invariants and never throws, for any input in any order", async () => {
     const id = fc.constantFrom(0, 1, 2, 3, 5, 7);
     const end = fc.boolean();
     const step = fc.oneof(
@@ -335,7 +335,7 @@ describe("ClientConnection: flow control and limits", () => {
       fc.uint8Array({ maxLength: 40 }).map((bytes) => (s: RawServer) => s.sendRaw(bytes)),
       fc.constant((s: RawServer) => s.connection.shutdown()),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const server = new RawServer().open([{ id: SettingId.maxConcurrentStreams, value: 3 }]);
         for (const one of steps) {

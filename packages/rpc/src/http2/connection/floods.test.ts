@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../frames/error-code.js";
 import { DEFAULT_FRAME_BYTES } from "../frames/frame.js";
@@ -115,7 +115,7 @@ describe("ServerConnection under attack", () => {
     expect(client.sendRaw(empty).goaway).toBe(ErrorCode.enhanceYourCalm);
   });
 
-  it("keeps its invariants and never throws, for any input in any order", () => {
+  it("keeps its invariants and never throws, for any input in any order", async () => {
     const id = fc.constantFrom(0, 1, 2, 3, 5, 7);
     const frame = fc.oneof(
       id.map((streamId) => (c: RawClient) => c.request(streamId, { endStream: false })),
@@ -143,7 +143,7 @@ describe("ServerConnection under attack", () => {
       }),
       fc.constant((c: RawClient) => c.connection.shutdown()),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 30 }), (steps) => {
         const client = new RawClient({ streamsMax: 3 }).open();
         const answered = new Set<number>();

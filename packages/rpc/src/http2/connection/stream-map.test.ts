@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { StreamMap } from "./stream-map.js";
 
 describe("StreamMap", () => {
-  it("behaves like a Map through random inserts and deletes", () => {
+  it("behaves like a Map through random inserts and deletes", async () => {
     // Some ids stay in the map for a long time, and other ids collide with their slots.
     const id = fc.oneof(
       fc.nat(200).map((n) => 2 * n + 1),
@@ -16,7 +16,7 @@ describe("StreamMap", () => {
       { weight: 3, arbitrary: fc.tuple(fc.constant("delete"), id) },
       { weight: 1, arbitrary: fc.tuple(fc.constant("get"), id) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 400, size: "max" }), (steps) => {
         const map = new StreamMap<number>();
         const model = new Map<number, number>();

@@ -1,5 +1,5 @@
 import { concatBytes, toHex } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ConnectionError, ErrorCode } from "./error-code.js";
 import { DEFAULT_FRAME_BYTES, type Frame } from "./frame.js";
@@ -101,9 +101,9 @@ function splitAt(whole: Uint8Array, places: readonly number[]): Uint8Array[] {
 }
 
 describe("FrameParser.parse()", () => {
-  it("parses what FrameWriter wrote, however the bytes are split", () => {
+  it("parses what FrameWriter wrote, however the bytes are split", async () => {
     const places = fc.array(fc.nat(100_000), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(written, { maxLength: 12 }), places, (list, cuts) => {
         const writer = new FrameWriter();
         for (const { write } of list) write(writer);
@@ -176,12 +176,12 @@ describe("FrameParser.parse()", () => {
     expect(framesOf([whole])).toMatchObject([{ kind: "rst-stream", streamId: 1 }]);
   });
 
-  it("throws only ConnectionError for arbitrary bytes", () => {
+  it("throws only ConnectionError for arbitrary bytes", async () => {
     const header = fc
       .tuple(fc.nat(30), fc.nat(10), fc.nat(255), fc.nat(3))
       .map(([length, type, flags, id]) => Uint8Array.of(0, 0, length, type, flags, 0, 0, 0, id));
     const stream = fc.array(fc.oneof(header, fc.uint8Array({ maxLength: 30 })), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(stream, (chunks) => {
         try {
           framesOf(chunks, 1_000);

@@ -1,5 +1,5 @@
 import { concatBytes, toHex } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { StatusCode } from "../../status.js";
 import { MessageReader, onlyMessageOf } from "./message-reader.js";
@@ -8,9 +8,9 @@ import { prefixMessage } from "./message-writer.js";
 const reader = (): MessageReader => new MessageReader({ messageBytesMax: 1_000 });
 
 describe("MessageReader.push()", () => {
-  it("reads what prefixMessage() wrote, however the bytes are split", () => {
+  it("reads what prefixMessage() wrote, however the bytes are split", async () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(messages, fc.array(fc.nat(200), { maxLength: 20 }), (list, cuts) => {
         const whole = concatBytes(list.map(prefixMessage));
         const places = [...cuts.map((place) => Math.min(place, whole.length)), 0, whole.length];

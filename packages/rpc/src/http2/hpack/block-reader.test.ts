@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BlockReader } from "./block-reader.js";
 import { BlockWriter } from "./block-writer.js";
@@ -23,8 +23,8 @@ describe("BlockReader.integer()", () => {
     expect(() => read(5, 0x1f, 0x80)).toThrow(HpackError);
   });
 
-  it("reads what BlockWriter.integer() wrote", () => {
-    fc.assert(
+  it("reads what BlockWriter.integer() wrote", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(2 ** 28 - 1), (prefixBits, value) => {
         const writer = new BlockWriter();
         writer.writeInteger(value, prefixBits, 0);
@@ -37,10 +37,10 @@ describe("BlockReader.integer()", () => {
 });
 
 describe("BlockReader.string()", () => {
-  it("reads what BlockWriter.string() wrote, including long strings", () => {
+  it("reads what BlockWriter.string() wrote, including long strings", async () => {
     const octets = fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)) });
     const long = octets.map((text) => text.repeat(2_000));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(octets, long), (text) => {
         const writer = new BlockWriter();
         writer.writeString(text);

@@ -1,5 +1,5 @@
 import { concatBytes, fromHex } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fieldBytes, type HeaderField } from "./header-field.js";
 import { DEFAULT_TABLE_BYTES, HpackDecoder } from "./hpack-decoder.js";
@@ -87,12 +87,12 @@ describe("HpackDecoder.decode()", () => {
     expect(decoder.table.length).toBe(3);
   });
 
-  it("matches a decoder without a block cache for any input", () => {
+  it("matches a decoder without a block cache for any input", async () => {
     const blocks = fc.array(
       fc.constantFrom("82", "be", "bf", "40016101ff", "4001610162", "20", "3fe11f", "0f2f0162"),
       { maxLength: 40 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, (list) => {
         const decoder = new HpackDecoder({ listBytesMax: 1_000 });
         const fresh = new HpackDecoder({ listBytesMax: 1_000 });
@@ -109,9 +109,9 @@ describe("HpackDecoder.decode()", () => {
     );
   });
 
-  it("throws only HpackError for arbitrary bytes, and keeps its table within limits", () => {
+  it("throws only HpackError for arbitrary bytes, and keeps its table within limits", async () => {
     const blocks = fc.array(fc.uint8Array({ maxLength: 80 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, (list) => {
         const decoder = new HpackDecoder({ listBytesMax: 500 });
         try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HeaderField } from "./header-field.js";
 import { HpackDecoder } from "./hpack-decoder.js";
@@ -41,8 +41,8 @@ const SHARED: readonly (readonly HeaderField[])[] = [
 ];
 
 describe("HpackEncoder", () => {
-  it("round-trips through HpackDecoder across any change of table size", () => {
-    fc.assert(
+  it("round-trips through HpackDecoder across any change of table size", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
         const encoder = new HpackEncoder();
         const decoder = new HpackDecoder({ listBytesMax: 100_000 });

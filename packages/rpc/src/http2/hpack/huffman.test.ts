@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HpackError } from "./hpack-error.js";
 import { huffmanBytes, huffmanDecode, huffmanEncode } from "./huffman.js";
@@ -13,9 +13,9 @@ const decode = (...bytes: number[]): string =>
   huffmanDecode(Uint8Array.from(bytes), 0, bytes.length);
 
 describe("huffmanDecode()", () => {
-  it("round-trips any string of octets", () => {
+  it("round-trips any string of octets", async () => {
     const octets = fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)) });
-    fc.assert(
+    await fc.assert(
       fc.property(octets, (text) => {
         const bytes = encode(text);
         expect(huffmanDecode(bytes, 0, bytes.length)).toBe(text);
@@ -44,8 +44,8 @@ describe("huffmanDecode()", () => {
     expect(() => decode(0xff, 0xff, 0xff, 0xff)).toThrow("EOS");
   });
 
-  it("throws only HpackError for arbitrary bytes", () => {
-    fc.assert(
+  it("throws only HpackError for arbitrary bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         try {
           const text = huffmanDecode(bytes, 0, bytes.length);

@@ -1,16 +1,16 @@
 import { concatBytes } from "@sagong/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BodyParts } from "./body-parts.js";
 
 describe("BodyParts", () => {
-  it("returns copies of the pushed data in order, for any mix of pushes and reads", () => {
+  it("returns copies of the pushed data in order, for any mix of pushes and reads", async () => {
     const step = fc.oneof(
       fc.constant("read" as const),
       fc.uint8Array({ maxLength: 10 }),
       fc.integer({ min: 4_000, max: 5_000 }).map((bytes) => new Uint8Array(bytes).fill(bytes)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const parts = new BodyParts();
         const pushed: Uint8Array[] = [];

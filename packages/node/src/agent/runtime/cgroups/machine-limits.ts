@@ -72,7 +72,7 @@ function read(group: string, file: string): string {
   return ifExistsSync(() => readFileSync(join(group, file), "latin1").trim()) ?? "";
 }
 
-/** From Node 22 on, `availableParallelism()` rounds a limit of 1.5 processors down to 1. */
+/** `availableParallelism()` rounds a limit of 1.5 processors down to 1. */
 function countProcessors(): number {
   const mask = /^Cpus_allowed:\s*([\da-f,]+)$/m.exec(readProc("self/status"))?.[1];
   if (mask === undefined) return availableParallelism();

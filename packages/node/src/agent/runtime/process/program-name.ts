@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 
 /**
- * Node 24 and later rename their main thread, and the kernel shows that name as the process name.
+ * Node renames its main thread, and the kernel shows that name as the process name.
  */
 const THREAD_NAME = /^(?:node-)?MainThread$/;
 const SAGONG = /^sagong(?:\.mjs)?$/;

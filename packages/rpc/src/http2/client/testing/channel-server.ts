@@ -44,7 +44,7 @@ export async function serve(answer: Answer, settings: object = {}): Promise<Node
   const sockets: Socket[] = [];
   server.on("connection", (socket: Socket) => sockets.push(socket));
   server.on("session", (session) => sessions.push(session));
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: ServerHttp2Stream, headers) => {
     stream.on("error", () => {}); // Streams that the client, or the test, resets.
     answer(stream, headers);
   });

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Duplex } from "node:stream";
+import { Duplex, Readable, Writable } from "node:stream";
 import { delay } from "@sagong/base";
 import { IS_LINUX, realClock, removeTreeSync } from "@sagong/base/real";
 import type { CgroupFacts } from "../../cgroups/find-cgroups.js";
@@ -124,7 +124,10 @@ export async function startContainerd(): Promise<TestContainerd> {
     dialStreams: ({ host, port }) => {
       const [program = "", ...words] = within(["busybox", "nc", host, String(port)]);
       const child = spawn(program, words, { stdio: ["pipe", "pipe", "inherit"] });
-      return Duplex.from({ writable: child.stdin, readable: child.stdout });
+      return Duplex.fromWeb({
+        writable: Writable.toWeb(child.stdin),
+        readable: Readable.toWeb(child.stdout),
+      });
     },
     cgroups: { mounts: groups.map(mountLine).join("\n"), own: "" },
     run: (line) => sendCommand(`run\n${line}`),

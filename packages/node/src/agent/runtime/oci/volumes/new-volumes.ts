@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, posix } from "node:path";
-import { anySignal, type Clock, errorText, KeyMutex } from "@sagong/base";
+import { type Clock, errorText, KeyMutex } from "@sagong/base";
 import { openAnonymousVolume } from "../../anonymous-volume.js";
 import type { ContainerConfig, Mount } from "../../model/container-config.js";
 import { RuntimeError } from "../../runtime.js";
@@ -61,7 +61,7 @@ export class VolumePopulator {
     podFolder: string,
     podSignal?: AbortSignal,
   ): Promise<readonly Mount[]> {
-    const signal = podSignal ? anySignal([this.#signal, podSignal]) : this.#signal;
+    const signal = podSignal ? AbortSignal.any([this.#signal, podSignal]) : this.#signal;
     const mounts = [...config.mounts];
     try {
       const { hidden, unmounted } = findImageVolumes(image, config);
