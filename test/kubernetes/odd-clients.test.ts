@@ -109,6 +109,13 @@ function openFiles(): string[] {
   });
 }
 
+/** The kernel no longer lists a connection that was reset, even if the process keeps it open. */
+async function countResetSockets(): Promise<number> {
+  const { stdout } = await run("ss", ["--all", "--numeric", "--processes"]);
+  const listed = stdout.split(`pid=${cluster.pid},`).length - 1;
+  return openFiles().filter((path) => path.startsWith("socket:")).length - listed;
+}
+
 it("each request is served if its client stays, unless the client is anonymous", async () => {
   for (const visit of VISITS) {
     const { secure } = await send(visit);
@@ -132,6 +139,7 @@ it("clients that leave at any moment end no process, and leave no file or sessio
     await Promise.all(VISITS.map((visit) => leave(visit, afterMs(), randomBelow(random, 2) === 0)));
   }
   await expect.poll(() => openFiles().filter((path) => path.endsWith("/0.log")).length).toBe(1);
+  await expect.poll(countResetSockets, { timeout: 60_000 }).toBe(0);
   // The API server keeps a few connections to the agent.
   await expect.poll(() => openFiles().length).toBeLessThan(before + 10);
   // Node.js closes a lost file by itself. Since version 25, it also ends the process.

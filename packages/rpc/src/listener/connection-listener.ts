@@ -152,6 +152,7 @@ export class ConnectionListener {
       const begin = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
         if (socket.destroyed) return;
         request.socket.setTimeout(0); // The end of the last response may have set the idle timeout.
+        this.#answers.delete(request.socket); // Its short limit of silence does not apply either.
         socket.allowHalfOpen = false;
         upgrade(request, socket, head);
       };
@@ -310,9 +311,7 @@ export class ConnectionListener {
     if (hasStrangers !== true) this.#places.markActive(socket);
     if (typeof http1 !== "function") return http1.onConnection(socket);
     socket.allowHalfOpen = true;
-    socket.once("end", () => {
-      if (socket.allowHalfOpen) this.#closeWhenIdle(socket);
-    });
+    socket.once("end", () => this.#closeWhenIdle(socket));
     this.#http.emit("connection", socket);
   }
 
