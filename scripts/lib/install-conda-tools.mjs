@@ -8,9 +8,12 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import {
+  copyFileSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -77,6 +80,21 @@ if (missing.length > 0 && spawnSync("micromamba", ["--version"]).status !== 0) {
     install();
     writeFileSync(`${tools}/installed/${name}`, "");
   }
+}
+copyNodeWithLicence();
+
+/**
+ * Tests of archives need a Node with its licence, which some installations lack. So they get a copy
+ * of this Node, with the licence from conda-forge's package.
+ */
+function copyNodeWithLicence() {
+  const folder = `${tools}/node-with-licence`;
+  const [record] = globSync("node-26/conda-meta/nodejs-*.json", { cwd: tools });
+  if (record === undefined || existsSync(`${folder}/LICENSE`)) return;
+  const unpacked = JSON.parse(readFileSync(`${tools}/${record}`, "utf8")).extracted_package_dir;
+  mkdirSync(`${folder}/bin`, { recursive: true });
+  copyFileSync(process.execPath, `${folder}/bin/node`);
+  copyFileSync(`${unpacked}/info/licenses/LICENSE`, `${folder}/LICENSE`);
 }
 
 /**

@@ -2,13 +2,15 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { inspectNode } from "@sagong/orchestrator/archive";
+import { repositoryRoot } from "./repository-root.js";
 
 /**
- * Returns a Node that may go into an archive: this one, or the first such Node on the PATH. The
- * builds of conda-forge need libraries that a bare machine lacks.
+ * Returns a Node that may go into an archive: this one, the first such Node on the PATH, or the
+ * copy that `npm run tools` has made. The builds of conda-forge need libraries that a bare machine lacks.
  */
 export function findArchiveNode(): string {
   const others = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "node"));
+  others.push(join(repositoryRoot(), ".tools/node-with-licence/bin/node"));
   const refusals: string[] = [];
   for (const path of [process.execPath, ...others.filter((one) => existsSync(one))]) {
     try {

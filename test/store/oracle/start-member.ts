@@ -3,7 +3,6 @@
  * SAGONG_MUTANT. Its index has tiny pages. Otherwise the few keys of a test program would stay
  * in memory.
  */
-import { register } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { repositoryRoot } from "../../support/repository-root.js";
@@ -12,7 +11,8 @@ const urlOf = (path: string): string => pathToFileURL(join(repositoryRoot(), pat
 
 const mutant = process.env["SAGONG_MUTANT"];
 if (mutant !== undefined) {
-  register(`${urlOf("packages/robustness/dist/mutants/mutant-loader.js")}?mutant=${mutant}`);
+  const { useMutant } = await import(urlOf("packages/robustness/dist/mutants/mutant-loader.js"));
+  useMutant(mutant);
 }
 // Imported late, because the loader changes only modules that are imported after this point.
 const { STORE_LIMITS, TINY_LIMITS } = await import("@sagong/kv/testing");
