@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { errorText } from "@sagong/base";
@@ -9,10 +10,9 @@ import { repositoryRoot } from "./repository-root.js";
  * copy that `npm run tools` has made. The builds of conda-forge need libraries that a bare machine lacks.
  */
 export function findArchiveNode(): string {
-  const others = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "node"));
-  others.push(join(repositoryRoot(), ".tools/node-with-licence/bin/node"));
+  const copy = join(repositoryRoot(), ".tools/node-with-licence/bin/node");
   const refusals: string[] = [];
-  for (const path of [process.execPath, ...others.filter((one) => existsSync(one))]) {
+  for (const path of [process.execPath, ...nodesOnPath(), copy]) {
     try {
       return inspectNode(path).path;
     } catch (error) {
@@ -20,4 +20,18 @@ export function findArchiveNode(): string {
     }
   }
   throw new Error(refusals.join("\n"));
+}
+
+/** Sagong 0.1.0 refuses Node 25 and later for its archives, because they need libatomic. */
+export function findOldNode(): string {
+  const majorOf = (path: string): number =>
+    Number.parseInt(execFileSync(path, ["--print", "process.versions.node"], { encoding: "utf8" }));
+  const found = nodesOnPath().find((path) => majorOf(path) < 25);
+  if (found === undefined) throw new Error("Expected a Node 20 to 24 from nodejs.org on the PATH");
+  return found;
+}
+
+function nodesOnPath(): readonly string[] {
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  return folders.map((folder) => join(folder, "node")).filter((path) => existsSync(path));
 }

@@ -1,6 +1,6 @@
 /** The last release sets up the servers. This version upgrades, closes and encrypts them. */
 import assert from "node:assert/strict";
-import { findArchiveNode } from "../../support/archive-node.js";
+import { findOldNode } from "../../support/archive-node.js";
 import { findRelease } from "../../support/tools.js";
 import { setAddressFilter } from "../support/cloud-network.js";
 import { confirmedRows } from "./final-checks.js";
@@ -21,7 +21,7 @@ export const upgrade: Step = async (journey) => {
   const { router, servers } = journey.site;
   const released = findRelease("5074c7942") ?? assert.fail("the last release is not built");
   await setAddressFilter(router, "off"); // That release does not work with the filter.
-  const old = { ...journey, program: [findArchiveNode(), released] };
+  const old = { ...journey, program: [findOldNode(), released] };
   await firstRelease(old);
   const oldTimes = describeTimes(await releaseLines(old, 3));
   journey.version = old.version;
