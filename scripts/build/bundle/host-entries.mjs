@@ -39,5 +39,5 @@ export function allowBundling(code) {
       /\bread(?:\$\d+)?\(new URL\(("[./\w-]+\.json"), import\.meta\.url\)\)/g,
       (read, path) => `${isBundled} ? require(${path}) : ${read}`,
     )
-    .replaceAll(/(?<=\bcreateRequire(?:\$\d+)?\(import\.meta\.url)\)/g, " ?? __filename)");
+    .replaceAll(/(?<=\b_*createRequire(?:\$\d+)?\(import\.meta\.url)\)/g, " ?? __filename)");
 }
