@@ -10,7 +10,11 @@
 const { mutant, simulation, seeds, options, budgetMs } = JSON.parse(process.argv[2] ?? "");
 const { MUTANT_MARK, useMutant } =
   await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
-if (mutant !== undefined) useMutant(mutant);
+try {
+  if (mutant !== undefined) useMutant(mutant);
+} catch (error) {
+  exitWithError(error);
+}
 // Imported last, because the loader changes only modules that are imported after this point.
 const simulate = await simulationOf().catch(exitWithError);
 const { filterConclusive } =

@@ -23,7 +23,7 @@ export async function followSites(client, config) {
   const as = (/** @type {string} */ strategy) =>
     client.setHeaderOptions("Content-Type", client.PatchStrategy[strategy]);
   const sites = client.makeInformer(config, `/apis/${apiVersion}/${plural}`, () =>
-    custom.listCustomObjectForAllNamespaces({ group, version, plural }),
+    custom.listCustomObjectForAllNamespaces({ group, version, resourcePlural: plural }),
   );
   const pages = client.makeInformer(
     config,
