@@ -26,7 +26,12 @@ export interface Answer {
 
 /** Request to the process. Without an answer within `patienceMs` the result is `NO_ANSWER`. */
 export type PeerRequest = { readonly patienceMs: number } & (
-  | { readonly do: "serve"; readonly name: string; readonly at: Target }
+  | {
+      readonly do: "serve";
+      readonly name: string;
+      readonly at: Target;
+      readonly answersOnce: boolean;
+    }
   | { readonly do: "ask"; readonly at: Target; readonly count: number }
   | { readonly do: "hold"; readonly name: string; readonly at: Target }
   | { readonly do: "talk"; readonly name: string }
@@ -62,8 +67,13 @@ export class NetworkPeer {
     });
   }
 
-  async serve(name: string, at: Target): Promise<void> {
-    await this.#request({ do: "serve", name, at, patienceMs: PATIENCE_MS });
+  /** With `answersOnce`, a UDP server ignores all datagrams after the first. */
+  async serve(
+    name: string,
+    at: Target,
+    { answersOnce = false }: { readonly answersOnce?: boolean } = {},
+  ): Promise<void> {
+    await this.#request({ do: "serve", name, at, answersOnce, patienceMs: PATIENCE_MS });
   }
 
   /** Opens `count` separate connections. */
@@ -81,6 +91,7 @@ export class NetworkPeer {
     return (await this.#request({ do: "hold", name, at, patienceMs: PATIENCE_MS }))[0];
   }
 
+  /** Over UDP, repeats the datagram until an answer comes, as a DNS client does. */
   async sendOnConnection(name: string): Promise<Answer | undefined> {
     return (await this.#request({ do: "talk", name, patienceMs: PATIENCE_MS }))[0];
   }

@@ -8,12 +8,14 @@ import { once } from "node:events";
 import { connect, createServer, isIPv6 } from "node:net";
 import { createInterface } from "node:readline";
 
+const RESEND_MS = 200;
+
 const held = new Map();
 
 async function handleRequest(request) {
   switch (request.do) {
     case "serve":
-      await serve(request.name, request.at);
+      await serve(request.name, request.at, request.answersOnce);
       return [];
     case "ask": {
       const { at, count, patienceMs } = request;
@@ -28,15 +30,17 @@ async function handleRequest(request) {
     case "talk": {
       const socket = held.get(request.name);
       if (!socket) throw new Error(`nothing is held as ${request.name}`);
+      // A datagram or its answer is lost if the proxy moves the client at that moment.
+      using _ = "send" in socket ? setInterval(() => socket.send("?"), RESEND_MS) : undefined;
       return [await sendAndReadAddresses(socket, request.patienceMs)];
     }
   }
 }
 
-async function serve(name, { protocol, address, port }) {
+async function serve(name, { protocol, address, port }, answersOnce) {
   if (protocol === "UDP") {
     const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
-    socket.on("message", (_, client) => {
+    socket[answersOnce ? "once" : "on"]("message", (_, client) => {
       socket.send(`${name} ${client.address}`, client.port, client.address);
     });
     socket.bind(port, address);

@@ -136,6 +136,18 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       },
     );
 
+    it("moves a UDP client away from a removed endpoint that is silent", inOrder, async () => {
+      const proxy = await start();
+      const dns = { protocol: "UDP", port: 53 } as const;
+      const silent = { address: pods[0].addresses.IPv4, port: 8081, isLocal: true };
+      await pods[0].peer.serve("a", at(silent.address, silent.port, "UDP"), { answersOnce: true });
+      await proxy.apply(changeSettingRules(exampleRule("dns", [silent], dns)));
+      const target = at(CLUSTER_IP.IPv4, 53, "UDP");
+      expect(await client.openConnection("silent", target)).toMatchObject({ server: "a" });
+      await proxy.apply(changeSettingRules(exampleRule("dns", endpointsOf("b"), dns)));
+      expect(await client.sendOnConnection("silent")).toMatchObject({ server: "b" });
+    });
+
     it(
       "forwards the unlisted ports of a cluster IP, or says that it cannot",
       inOrder,
