@@ -132,17 +132,21 @@ const [condaCode] = await conda;
 if (condaCode !== 0) process.exitCode = 1;
 
 /**
+ * Installs packages in a folder of their own, and replaces those of other versions.
  * @param {string} name
  * @param {readonly string[]} args packages and flags for npm
  */
 function installModule(name, args) {
   const folder = `${tools}/${name}`;
-  if (existsSync(`${folder}/package-lock.json`)) return;
+  const stamp = `${folder}/installed`;
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === args.join(" ")) return;
   console.log(`Installing ${name} …`);
+  rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/package.json`, '{ "private": true }\n');
   const words = ["install", "--no-fund", "--no-audit", "--loglevel=error", ...args];
   execFileSync("npm", words, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+  writeFileSync(stamp, args.join(" "));
 }
 
 /** @param {string} name */
