@@ -1,17 +1,16 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { NODE_MAJOR_MIN } from "@sagong/base";
 import { expect, it } from "vitest";
+import { AS_OLD_NODE } from "./support/old-node.js";
 import { repositoryRoot } from "./support/repository-root.js";
-
-const AS_NODE_24 =
-  'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.16.0" })';
 
 it.each(["bin/sagong.mjs", "packages/cli/bin/sagong.mjs", "scripts/start.mjs"])(
   "%s refuses an old Node",
   (program) => {
-    const args = ["--import", AS_NODE_24, join(repositoryRoot(), program), "--version"];
+    const args = [...AS_OLD_NODE, join(repositoryRoot(), program), "--version"];
     const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
-    expect(stderr).toContain("Sagong needs Node 26 or later");
+    expect(stderr).toContain(`Sagong needs Node ${NODE_MAJOR_MIN} or later`);
     expect(status).toBe(1);
   },
 );

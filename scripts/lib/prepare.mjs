@@ -7,13 +7,12 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { checkNode } from "../../bin/check-node.mjs";
 
 export const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** npm's own lock file. npm writes it last, so that it exists only after a complete installation. */
 const installed = `${root}node_modules/.package-lock.json`;
-
-export const NODE_MAJOR_MIN = 26;
 
 /** Installs and builds. Exits with a message if that fails. */
 export function prepare() {
@@ -65,13 +64,6 @@ export function build(projects = [], { checksTypes = true } = {}) {
 function npmCommand() {
   if (process.platform !== "win32") return ["npm"];
   return [process.execPath, join(process.execPath, "../node_modules/npm/bin/npm-cli.js")];
-}
-
-function checkNode() {
-  const major = Number(process.versions.node.split(".")[0]);
-  if (major >= NODE_MAJOR_MIN) return;
-  console.error(`Sagong needs Node ${NODE_MAJOR_MIN} or later; this is ${process.version}`);
-  process.exit(1);
 }
 
 /** Compares the locked versions with the installed ones. @param {boolean} tools */

@@ -15,6 +15,7 @@ import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { connectAgent } from "../support/mcp-agent.js";
+import { AS_OLD_NODE } from "../support/old-node.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { addHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.js";
 import { pack, PACK_LIMIT_MS, type PackResult } from "./support/pack.js";
@@ -70,6 +71,17 @@ describe("npm pack", () => {
     const result = await run(process.execPath, args, { cwd: join(root, "dist/chunks") });
     expect(result).toMatchObject({ code: 0, stderr: "" });
   });
+
+  it.each(["index.js", "client.js", "testing.cjs", "operator.js"])(
+    "%s warns of an old Node, and of no other",
+    async (entry) => {
+      const load = (...flags: string[]) =>
+        run(process.execPath, [...flags, join(root, "dist", entry)]);
+      const warning = expect.stringContaining("Sagong needs Node 26 or later");
+      expect(await load(...AS_OLD_NODE)).toMatchObject({ code: 0, stderr: warning });
+      expect(await load()).toMatchObject({ code: 0, stderr: "" });
+    },
+  );
 
   it("contains no code of build or test libraries", () => {
     const text = readFileSync(join(root, "dist/LICENCES.txt"), "utf8");

@@ -13,3 +13,5 @@ export const SAGONG_BUILD: string =
 export const ETCD_API_VERSION = "3.6.0";
 /** The version of Kubernetes whose API and behaviour the API server provides. */
 export const KUBERNETES_VERSION = "1.37.0";
+/** The oldest version of Node that Sagong supports. */
+export const NODE_MAJOR_MIN = 26;

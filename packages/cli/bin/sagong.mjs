@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 // Entry point in a clone of the repository. Runs the last output of `npm run build` or `npm start`.
 import { statSync } from "node:fs";
-import "../../../bin/check-node.mjs";
+import { checkNode } from "../../../bin/check-node.mjs";
 
+checkNode();
 const cache = new URL("../../../node_modules/.cache/", import.meta.url);
 const timeOf = (url) => statSync(url, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 const built = new URL("../dist/program.js", import.meta.url);

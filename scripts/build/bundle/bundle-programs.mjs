@@ -7,17 +7,20 @@ import { createHash } from "node:crypto";
 import { join, resolve, sep } from "node:path";
 import { rolldown } from "rolldown";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
-import { allowBundling } from "./host-entries.mjs";
+import { allowBundling, OLD_NODE_WARNING } from "./host-entries.mjs";
 import { packageOf } from "./libraries.mjs";
 import { mergeChunks } from "./merge-chunks.mjs";
 import { unfakedGlobals, unfakedModulesPlugin } from "./unfaked-platform.mjs";
 
-/** Entry → its source file. */
-const ENTRIES = {
+/** Entry that users import → its source file. */
+const LIBRARY_ENTRIES = {
   index: "packages/orchestrator/src/index.ts",
   client: "packages/orchestrator/src/client/index.ts",
   testing: "packages/orchestrator/src/testing/index.ts",
   operator: "packages/operator/src/index.ts",
+};
+const ENTRIES = {
+  ...LIBRARY_ENTRIES,
   program: "packages/cli/src/program.ts",
   main: "packages/cli/src/main.ts",
 };
@@ -71,6 +74,7 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     // bytes per character.
     charset: "ascii",
     comments: { legal: true, annotation: false, jsdoc: false },
+    banner: ({ isEntry, name }) => (isEntry && name in LIBRARY_ENTRIES ? OLD_NODE_WARNING : ""),
     entryFileNames: "[name].js",
     chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}.js`,
     assetFileNames: "[name][extname]",

@@ -1,6 +1,11 @@
 // @ts-check
 /** Makes the package usable from CommonJS, from Jest without ES modules, and from a user's bundler. */
 import { writeFileSync } from "node:fs";
+import { NODE_MAJOR_MIN } from "../../../bin/check-node.mjs";
+
+/** An import only warns, because parts of the library also work on older Nodes, Deno and Bun. */
+export const OLD_NODE_WARNING = `if (Number.parseInt(process.versions.node, 10) < ${NODE_MAJOR_MIN})
+  process.emitWarning("Sagong needs Node ${NODE_MAJOR_MIN} or later; this is " + process.version);`;
 
 /**
  * Jest's own `require` cannot load ES modules. Node's can, so the package is loaded outside Jest's

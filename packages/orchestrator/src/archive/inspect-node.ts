@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { NODE_MAJOR_MIN } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { readElf } from "./read-elf.js";
 
@@ -17,7 +18,6 @@ const LIBRARY_PACKAGES = new Map([["libatomic.so.1", "libatomic1"]]);
  */
 const LICENCES = ["LICENSE", "share/doc/nodejs/LICENSE", "share/doc/node/LICENSE"];
 const ADVICE = "expected bin/node of a Linux archive from nodejs.org";
-const NODE_MAJOR_MIN = 26;
 
 export interface ArchiveNode {
   readonly path: string;

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { SAGONG_VERSION } from "@sagong/base";
+import { NODE_MAJOR_MIN, SAGONG_VERSION } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import { copyFiles, findOwnProgram, programFiles } from "../archive/program-files.js";
 import type { Progress } from "../run/progress.js";
@@ -19,8 +19,8 @@ import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.js";
  * all.
  */
 const INSTALL_TOOLS = String.raw`set -e
-node -e 'parseInt(process.versions.node) >= 26 || (process.exitCode = 1)' ||
-  { echo 'expected a base image with Node 26 or later' >&2; exit 1; }
+node -e 'parseInt(process.versions.node) >= ${NODE_MAJOR_MIN} || (process.exitCode = 1)' ||
+  { echo 'expected a base image with Node ${NODE_MAJOR_MIN} or later' >&2; exit 1; }
 missing=
 need() { command -v "$1" >/dev/null || missing="$missing $2"; }
 need conmon conmon
