@@ -66,10 +66,13 @@ it("says since when a node is unreachable, and when its pods are replaced", () =
 });
 
 it("uses the pods' own tolerations, and says how to replace a server of sagong deploy", () => {
-  const metadata = { name: "b", annotations: { "sagong.dev/heartbeat-timeout": "10s" } };
+  const timeout = { "sagong.dev/heartbeat-timeout": "10s" };
+  const metadata = { name: "b", annotations: { ...timeout, "sagong.dev/ssh-destination": "b" } };
   const node = { ...lostNode("2026-01-01T00:08:50Z"), metadata };
   const objects = [node, podOf("ReplicaSet", 5), podOf("StatefulSet", 300)];
   const { text, help } = explainFirstObject(NODES, { objects });
   expect(text).toContain("its pods have been replaced");
   expect(help?.[0]).toContain("sagong deploy --replace b USER@HOST");
+  const byHand = { ...node, metadata: { name: "b", annotations: timeout } };
+  expect(explainFirstObject(NODES, { objects: [byHand] }).help?.join()).not.toContain("deploy");
 });

@@ -3,7 +3,7 @@
  * and what to do. Pure.
  */
 import { LEASES, matchesTaint, PODS, type Stored } from "@sagong/api";
-import { HEARTBEAT_TIMEOUT } from "@sagong/api/extensions";
+import { HEARTBEAT_TIMEOUT, SSH_DESTINATION } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
 import { hasEnded } from "@sagong/api/types";
@@ -37,9 +37,11 @@ export function explainLostNode(
   });
 }
 
-/** `sagong deploy` sets this annotation as soon as a project has two servers. */
+/** `sagong deploy` sets the timeout as soon as a project has two servers. Users may set it, too. */
 function isDeployedServer({ metadata }: Node): boolean {
-  return metadata.annotations?.[HEARTBEAT_TIMEOUT] !== undefined;
+  return [HEARTBEAT_TIMEOUT, SSH_DESTINATION].every(
+    (key) => metadata.annotations?.[key] !== undefined,
+  );
 }
 
 /** One line has both cases, because `sagong status` shows only the first advice. */

@@ -165,38 +165,55 @@ const FIRST_CRASH_MS = 120_000;
  * program may need some time before it fails.
  */
 const SETTLED_MS = 5_000;
+/** Maximum time from the start of a node to the start of the containers that it had before. */
+const NODE_START_MS = 15_000;
 
 /**
  * Whether the container is in a crash loop. False once the current run has lasted twice as long as
  * the run that crashed. Many programs crash once at their start, so the first crash only counts
  * for a workload of `sagong deploy`, whose release has seen it start.
  */
-function isCrashLooping(
-  facts: Facts,
-  pod: Stored<Pod>,
-  { restartCount, state, lastState }: ContainerStatus,
-): boolean {
+function isCrashLooping(facts: Facts, pod: Stored<Pod>, status: ContainerStatus): boolean {
+  const { state, lastState } = status;
   const { startedAt = "", finishedAt = "", exitCode } = lastState?.terminated ?? {};
   const ranMs = Date.parse(finishedAt) - Date.parse(startedAt);
   const runsMs = facts.nowMs - Date.parse(state?.running?.startedAt ?? "");
   if (runsMs >= Math.max(SETTLED_MS, 2 * ranMs)) return false;
   const agoMs = facts.nowMs - Date.parse(finishedAt);
-  if (restartCount > 1) return agoMs < OFTEN_MS;
+  if (!isFirstCrash(facts, pod, status)) return agoMs < OFTEN_MS;
   const isFresh = exitCode !== 0 && agoMs < FIRST_CRASH_MS;
   return isFresh && podTemplate(facts, pod)?.workload.metadata.labels?.[RELEASED_BY] !== undefined;
+}
+
+/** For a running container. The count of restarts also rises when the node restarts. */
+function isFirstCrash(
+  facts: Facts,
+  pod: Pod,
+  { restartCount, lastState }: ContainerStatus,
+): boolean {
+  if (restartCount <= 1) return true;
+  const podMs = Date.parse(pod.status?.startTime ?? "");
+  const runMs = Date.parse(lastState?.terminated?.startedAt ?? "");
+  return nodeStartTimes(facts, pod).some(
+    (ms) => podMs < ms && Math.abs(runMs - ms) <= NODE_START_MS,
+  );
 }
 
 /**
  * Whether the container ended because its node was stopped. This is not an error of the container.
  */
 export function endedWithNode(facts: Facts, { pod, status }: LocatedContainer): boolean {
-  const name = pod.spec?.nodeName ?? "";
   const endedMs = Date.parse(
     (status?.state?.terminated ?? status?.lastState?.terminated)?.finishedAt ?? "",
   );
+  return nodeStartTimes(facts, pod).some((ms) => ms >= endedMs);
+}
+
+function nodeStartTimes(facts: Facts, { spec }: Pod): readonly number[] {
+  const name = spec?.nodeName ?? "";
   // Node agents record events about themselves with the node's name as the UID.
   const told = facts.events({ kind: "Node", metadata: { name, uid: name } });
-  return told.some((event) => event.reason === "Starting" && timeOf(event) >= endedMs);
+  return told.filter(({ reason }) => reason === "Starting").map(timeOf);
 }
 
 /**
@@ -283,7 +300,7 @@ function explainCrash(
   const ofPort = killed === undefined ? portHelp(facts, pod, reasons) : undefined;
   return problemAnswer(
     nameOf("pod", pod),
-    `${crashVerdict(placed, killed === undefined && last.exitCode !== 0)}: ${containerDisplayName(placed)} ${why}${again}`,
+    `${crashVerdict(facts, placed, killed === undefined && last.exitCode !== 0)}: ${containerDisplayName(placed)} ${why}${again}`,
     {
       field: killed === undefined ? exitField(last, placed, said) : `${place}.${probe}Probe`,
       exitCode: last.exitCode,
@@ -306,11 +323,11 @@ function explainCrash(
   );
 }
 
-function crashVerdict({ pod, status }: LocatedContainer, isCrash: boolean): string {
+function crashVerdict(facts: Facts, { pod, status }: LocatedContainer, isCrash: boolean): string {
   const hasEnded = status?.state?.terminated !== undefined;
   if (hasEnded && restartPolicyOf(pod) !== undefined) return "has failed and does not restart";
   if (hasEnded && pod.spec?.restartPolicy === "Never") return "has failed";
-  if (status?.state?.running && status.restartCount === 1)
+  if (status?.state?.running && isFirstCrash(facts, pod, status))
     return isCrash ? "has crashed" : "has restarted";
   return `${VERDICTS.repeating} ${isCrash ? "crashing" : "restarting"}`;
 }

@@ -426,6 +426,25 @@ describe("explainPod()", () => {
     );
   });
 
+  it.each([
+    ["a restart of its node", "00:01:00", "00:08:18", /^is ready; /],
+    ["an earlier restart of its node", "00:01:00", "00:05:00", /^keeps crashing/],
+    ["the first start of its node", "00:08:19", "00:08:18", /^keeps crashing/],
+  ])("judges a crash that follows %s", (_title, podStart, nodeStart, expected) => {
+    const at = (time: string): string => `2026-01-01T${time}Z`;
+    const terminated = { exitCode: 137, startedAt: at("00:08:20"), finishedAt: at("00:09:00") };
+    const status = { ready: true, state: running, restartCount: 2, lastState: { terminated } };
+    const pod = scheduledPod({}, status);
+    const conditions = [{ type: "Ready", status: "True" }];
+    const ready = { ...pod, status: { ...pod.status, conditions, startTime: at(podStart) } };
+    const start = {
+      ...event("Starting", "Starting kubelet."),
+      involvedObject: { name: "node-1", uid: "node-1" },
+      lastTimestamp: at(nodeStart),
+    };
+    expect(explainGivenPod([ready, NODE, start]).text).toMatch(expected);
+  });
+
   it("treats a fixed pod as healthy once its uptime exceeds the earlier time between crashes", () => {
     const terminated = {
       exitCode: 1,

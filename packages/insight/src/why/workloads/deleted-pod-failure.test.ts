@@ -1,4 +1,4 @@
-import type { ContainerStatus } from "@sagong/api/gen/core-v1";
+import type { Container, ContainerStatus } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { findFailure } from "./deleted-pod-failure.js";
 
@@ -9,7 +9,9 @@ const ended = (exitCode: number, seconds = 5) => ({
   terminated: { exitCode, finishedAt: ago(seconds) },
 });
 
-it.each<[string, Partial<ContainerStatus>, string | undefined]>([
+const afterSigterm = { ready: true, state: running(60), lastState: ended(143, 70) };
+
+it.each<[string, Partial<ContainerStatus>, string | undefined, Partial<Container>?]>([
   ["a crash loop", { state: { waiting: {} }, lastState: ended(1) }, "previous"],
   ["a final failure", { state: ended(2, 3_000) }, "current"],
   [
@@ -21,7 +23,9 @@ it.each<[string, Partial<ContainerStatus>, string | undefined]>([
   ["a start", { state: running(3) }, undefined],
   ["a completion", { state: ended(0) }, undefined],
   ["an old crash", { ready: true, state: running(900), lastState: ended(1, 900) }, undefined],
-])("chooses the run that tells about %s", (_title, status, run) => {
+  ["a restart of the node", afterSigterm, undefined],
+  ["a failed liveness probe", afterSigterm, "previous", { livenessProbe: {} }],
+])("chooses the run that tells about %s", (_title, status, run, probes = {}) => {
   const container = {
     name: "web",
     image: "",
@@ -30,6 +34,7 @@ it.each<[string, Partial<ContainerStatus>, string | undefined]>([
     restartCount: 0,
     ...status,
   };
-  const pod = { metadata: {}, status: { containerStatuses: [container] } };
+  const spec = { containers: [{ name: "web", ...probes }] };
+  const pod = { metadata: {}, spec, status: { containerStatuses: [container] } };
   expect(findFailure(pod, DELETED_MS)?.run).toBe(run);
 });

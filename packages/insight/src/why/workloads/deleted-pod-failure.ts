@@ -1,5 +1,5 @@
 /** Decides whether a pod had failed when it was deleted. Pure. */
-import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
+import type { ContainerStatus, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import type { LogRun } from "../questions.js";
 
 export interface PodFailure {
@@ -14,15 +14,28 @@ export interface PodFailure {
 const RECENT_MS = 10 * 60_000;
 /** A container that is not ready after less time may just have been starting. */
 const STARTING_MS = 30_000;
+const SIGTERM_CODE = 143;
 
 /** `pod` is the state before the deletion, which itself ends containers with signals. */
-export function findFailure({ status }: Pod, deletedAtMs: number): PodFailure | undefined {
+export function findFailure({ spec, status }: Pod, deletedAtMs: number): PodFailure | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = status ?? {};
   const [first] = [
-    ...[...initContainerStatuses, ...containerStatuses].flatMap((one) => crashOf(one, deletedAtMs)),
+    ...[...initContainerStatuses, ...containerStatuses]
+      .filter((one) => !wasStoppedFromOutside(one, spec))
+      .flatMap((one) => crashOf(one, deletedAtMs)),
     ...containerStatuses.flatMap((one) => unreadinessOf(one, deletedAtMs)),
   ];
   return first;
+}
+
+/** Without a probe that ends it, a container gets SIGTERM only from a user or from a node that stops. */
+function wasStoppedFromOutside(
+  { name, state, lastState }: ContainerStatus,
+  spec: PodSpec | undefined,
+): boolean {
+  if (!state?.running || lastState?.terminated?.exitCode !== SIGTERM_CODE) return false;
+  const container = spec?.containers.find((one) => one.name === name);
+  return container !== undefined && !container.livenessProbe && !container.startupProbe;
 }
 
 function crashOf(status: ContainerStatus, deletedAtMs: number): readonly PodFailure[] {
