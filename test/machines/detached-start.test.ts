@@ -88,6 +88,10 @@ it("a backup restores a lost folder as a new cluster, whose pods can resolve ser
       .stdout;
   const dns = await addressOf("kube-dns");
   await sagong("stop");
+  expect(await sagong("backup", "save", "late.db")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("the cluster is not running; start it first"),
+  });
   removeTreeSync(`${folder}/.sagong`);
   const restart = [...START, `--port-offset=${PORT_OFFSET + 20}`, "--restore-from=backup.db"];
   expect(await sagong(...restart)).toMatchObject({ code: 0 });

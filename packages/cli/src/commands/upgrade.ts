@@ -19,6 +19,7 @@ Install the new version on each machine first. This command then restarts the co
 machine, the store's leader last. Pods keep running. It waits until all components are healthy before it goes on
 with the next machine, and stops at the first error. The supervising processes (sagong init, sagong join) keep
 the old version until you restart them, and so do machines that only run pods.
+To upgrade a cluster of sagong start, stop it and start it again.
 
 Examples:
   npm install --global ./sagong-VERSION.tgz && sagong upgrade

@@ -1,7 +1,9 @@
 /** Saves a backup of the cluster in a data folder. */
 import { rm } from "node:fs/promises";
 import { readSharedKeys } from "@sagong/client/pki";
+import { RpcError } from "@sagong/rpc";
 import { readRecord } from "../layout/cluster-record.js";
+import { isInUse } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
 import { type ClusterLayout, clusterLayout } from "../layout/layout.js";
 import { machineLayout } from "../layout/machine-layout.js";
@@ -48,7 +50,7 @@ export async function saveBackup(
 }
 
 async function saveStore(
-  { members, storePkiDir }: ClusterLayout,
+  { dataDir, members, storePkiDir }: ClusterLayout,
   path: string,
   { clock, signal }: WaitDependencies,
 ): Promise<number> {
@@ -62,5 +64,8 @@ async function saveStore(
       if (endpoints.length > 1) await store.status({ signal });
       return await saveSnapshot(store.snapshot({ signal }), path);
     },
-  );
+  ).catch((error: unknown) => {
+    if (!(error instanceof RpcError) || isInUse(dataDir)) throw error;
+    throw new ClusterError(`Cannot back up ${dataDir}: the cluster is not running; start it first`);
+  });
 }
