@@ -40,4 +40,4 @@ export function findNotes(answers: readonly Answer[]): readonly Answer[] {
 
 /** The things that an answer about several objects never covers. */
 export const NOT_EXAMINED =
-  "the responses and most logs of ready pods, addresses in secrets and files, and objects that seem unused";
+  "the responses and most logs of ready pods, addresses in secrets and files, objects that seem unused, and single store members";

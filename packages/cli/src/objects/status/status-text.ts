@@ -151,7 +151,7 @@ function changeLines(changes: readonly LatestChange[], view: StatusView): readon
   const { dim } = view.style;
   const rows = changes.map(({ subject, kind, time, user = "", text }): Row => {
     const place = subject.namespace === undefined ? "" : dim(` -n ${subject.namespace}`);
-    const age = `  ${ageOf(time, view.nowMs)} ago`;
+    const age = `  ${ageOf(time, view.nowMs)}${time === undefined ? "" : " ago"}`;
     return [age, user, `${kind.toLowerCase()}/${subject.name}${place}`, text];
   });
   return tableLines([["  CHANGED", "BY", "OBJECT", "CHANGE"].map(dim), ...rows]);
