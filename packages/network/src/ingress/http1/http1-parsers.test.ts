@@ -31,3 +31,8 @@ it("accepts a header at the size limit whose end arrives in two parts", () => {
   expect(reader.read(Buffer.from("head\r\n\r"))).toBeUndefined();
   expect(reader.read(Buffer.from("\n"))).toBe("head\r\n");
 });
+
+it("isKeepAlive() closes if a blank stands in place of the comma beside close", () => {
+  const values = ["close d", "d\tclose", "closed", "x-close"];
+  expect(values.map((value) => isKeepAlive(value, false))).toEqual([false, false, true, true]);
+});

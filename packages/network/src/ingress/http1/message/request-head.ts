@@ -16,7 +16,8 @@ export interface Http1RequestHead {
 
 const REQUEST_LINE = /([\w!#$%&'*+.^`|~-]{1,32}) ([\x21-\x7e]+) HTTP\/1\.([01])\r\n/y;
 const KEEP_ALIVE = /(?:^|,)[\t ]*keep-alive[\t ]*(?:,|$)/;
-const CLOSE = /(?:^|,)[\t ]*close[\t ]*(?:,|$)/;
+/** A blank also ends the word, because llhttp closes the connection after "close x". */
+const CLOSE = /(?:^|[\t ,])close(?:[\t ,]|$)/;
 
 /** Parses a head. `text` contains all its lines without the final empty one. */
 export function parseRequestHead(text: string, scanner: FieldScanner): Http1RequestHead {
