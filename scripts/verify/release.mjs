@@ -22,7 +22,8 @@ const HELP = `npm run verify -- release [flags]
   --e2e FILE             Kubernetes' e2e.test
   --images DIR           the images of its tests; a missing folder is filled
   --etcd FILE            the etcd to compare with
-  --kube-apiserver FILE  the kube-apiserver to compare with
+  --kube-apiserver FILE  the kube-apiserver to compare with; its folder also needs
+                         kube-controller-manager and kube-scheduler
 
   Exit code: 0 all chosen steps have passed; 1 a step has not; 2 the run could not start or continue.`;
 

@@ -209,12 +209,11 @@ export const STEPS = [
   },
   {
     ...benchmark(
-      'scale --nodes 500 --pods 15000 --rest 300 --idle 60 --original .tools --etcd "$ETCD"',
+      'scale --nodes 500 --pods 15000 --rest 300 --idle 60 --original "$(dirname "$KUBE_APISERVER")" --etcd "$ETCD"',
       40,
       "the whole control plane beside the original",
     ),
     name: "bench-plane",
-    tools: [NODE, "kube-apiserver", "kube-controller-manager", "kube-scheduler"],
   },
   benchmark("scale --steady --limit 7200", 50, "a cluster of Kubernetes' largest size"),
 ];
