@@ -1,11 +1,14 @@
-/** Local volumes on block devices. The devices are loop devices over temporary files. */
+/** Local volumes on block devices and behind links. The devices are loop devices over temporary files. */
 import { execFileSync } from "node:child_process";
 import {
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   realpathSync,
   rmSync,
+  statSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
@@ -43,6 +46,11 @@ function createDevice(name: string, content = Buffer.alloc(0)): string {
   const path = execFileSync("losetup", ["--find", "--show", file], { encoding: "utf8" }).trim();
   devices.push(path);
   return path;
+}
+
+function createFolder(name: string): string {
+  mkdirSync(join(dir, name));
+  return join(dir, name);
 }
 
 /** Creates a local volume and its claim, and returns the volume's path. */
@@ -87,7 +95,7 @@ async function expectRefusal(name: string, spec: PodSpecParts, message: string):
   await cluster.remove(name, 0);
 }
 
-describe.skipIf(!hasLoopDevices)("a local block device (skipped: needs loop devices)", () => {
+describe.skipIf(!hasLoopDevices)("a local volume (skipped: needs loop devices)", () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "sagong-devices-"));
     cluster = await openAgentCluster({ podCidr: "127.141.0.0/16" });
@@ -112,6 +120,26 @@ describe.skipIf(!hasLoopDevices)("a local block device (skipped: needs loop devi
     for (const name of ["one", "two", "reader"]) await cluster.remove(name, 0);
     await eventually(() => expect(mounts()).not.toContain(`ext4 ${device} `));
   });
+
+  it.each([
+    ["device", createDevice],
+    ["folder", createFolder],
+  ])(
+    "gets the fsGroup through a link to its %s, but follows no link inside",
+    async (kind, create) => {
+      const name = `linked-${kind}`;
+      const outside = createFolder(`${name}-outside`);
+      const link = join(dir, `${name}-link`);
+      symlinkSync(create(name), link);
+      await createClaim(name, link);
+      await runForOutput(name, `touch data/file; ln -s ${outside} data/outside`, using(name));
+      await cluster.remove(name, 0);
+      const spec = { ...using(name), securityContext: { fsGroup: 4713 } };
+      expect(await runForOutput(name, "stat -L -c %g data data/file", spec)).toBe("4713\n4713");
+      expect(statSync(outside).gid).not.toBe(4713);
+      await cluster.remove(name, 0);
+    },
+  );
 
   it("is mounted again with its data after the mount was lost, as in a reboot", async () => {
     await createClaim("kept");

@@ -2,7 +2,7 @@
  * Persistent volumes: the pod's folder contains a link to the place where the claim's volume is
  * stored or mounted.
  */
-import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { existsSync, readlinkSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
@@ -89,7 +89,8 @@ async function resolveVolumePath(
     return target;
   }
   if (!stats?.isDirectory()) throw new VolumeError(wrongPathText(name, path, "directory"));
-  if (group && !isReadOnly) applyFsGroup(path, { ...group, isReadOnly: false });
+  // The volume's path may be a link, and applyFsGroup follows none.
+  if (group && !isReadOnly) applyFsGroup(realpathSync(path), { ...group, isReadOnly: false });
   return path;
 }
 
