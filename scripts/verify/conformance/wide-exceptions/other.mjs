@@ -4,7 +4,7 @@
 export const EXCEPTIONS = [
   { tests: /^\[sig-windows\]/, reason: "It needs a node with Windows.", isLeftOut: true },
   {
-    tests: /PrivilegedPod .* should enable privileged commands/,
+    tests: /PrivilegedPod .*should enable privileged commands/,
     reason: "It creates a network device of the type dummy, which the test machine's kernel lacks.",
   },
   {

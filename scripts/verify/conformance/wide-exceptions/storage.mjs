@@ -4,7 +4,7 @@
 export const EXCEPTIONS = [
   {
     tests:
-      /\[sig-storage\] ((OCP )?CSI Volumes \[Driver: csi-hostpath|CSI Mock |MutableCSINodeAllocatableCount )/,
+      /\[sig-storage\] ((OCP )?CSI Volumes \[Driver: csi-hostpath|CSI Mock |MutableCSINodeAllocatableCount |Volume metrics )/,
     reason:
       "These tests install a CSI driver and its sidecars. Those images come from other projects, so they cannot be made from Kubernetes' source or from Debian's packages.",
     isLeftOut: true,
