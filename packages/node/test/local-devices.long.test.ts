@@ -132,7 +132,8 @@ describe.skipIf(!hasLoopDevices)("a local volume (skipped: needs loop devices)",
       const link = join(dir, `${name}-link`);
       symlinkSync(create(name), link);
       await createClaim(name, link);
-      await runForOutput(name, `touch data/file; ln -s ${outside} data/outside`, using(name));
+      const script = `touch data/file; ln -s '${outside}' data/outside; readlink data/outside`;
+      expect(await runForOutput(name, script, using(name))).toBe(outside);
       await cluster.remove(name, 0);
       const spec = { ...using(name), securityContext: { fsGroup: 4713 } };
       expect(await runForOutput(name, "stat -L -c %g data data/file", spec)).toBe("4713\n4713");
