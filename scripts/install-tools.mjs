@@ -18,7 +18,7 @@
  * - kube-apiserver, kube-controller-manager and kube-scheduler, from conda-forge;
  * - docker-compose, from conda-forge, to compare our model of Compose files;
  * - a recent runc, from conda-forge, because it is stricter than Debian's;
- * - Node, from conda-forge, and a cable with a delay, for the matrix;
+ * - a cable with a delay, for the matrix;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and
  *   etcd;
  * - Wine, with Node for Windows from conda-forge, and the native modules' builds for Windows;

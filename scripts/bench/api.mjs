@@ -8,7 +8,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare, root } from "../lib/prepare.mjs";
+import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run bench -- api [flags]
 
@@ -25,8 +25,7 @@ const HELP = `npm run bench -- api [flags]
                   \`sagong start\` and in this kube-apiserver on three etcd members, in alternation.
                   Also compares the memory of all processes. Needs Linux
   --etcd FILE     with --kube-apiserver: the etcd below it (default: the one on the PATH)
-  --node FILE     with --kube-apiserver: the Node.js that runs Sagong (default: Node 26, which
-                  \`npm run tools\` installs)
+  --node FILE     with --kube-apiserver: the Node.js that runs Sagong (default: this one)
   --rounds N      with --kube-apiserver: number of rounds (default 3)
   --json FILE     with --kube-apiserver: write rates, CPU times and memory to FILE
   --no-build      use the existing build`;
@@ -41,7 +40,7 @@ const { flags } = readCommandLine(HELP, {
   profile: { type: "string" },
   "kube-apiserver": { type: "string" },
   etcd: { type: "string", default: "etcd" },
-  node: { type: "string", default: `${root}.tools/node-26/bin/node` },
+  node: { type: "string", default: process.execPath },
   rounds: { type: "whole", default: 3 },
   json: { type: "string" },
   "no-build": { type: "boolean" },

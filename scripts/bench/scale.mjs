@@ -27,7 +27,7 @@ The exit code is 1 if a write to this build fails.
   --steady         waits until the update's history is compacted, and lets the last idle phase
                    last one compaction interval. Adds 16 minutes to each control plane
   --limit N        seconds after which a phase fails (default 3600)
-  --node FILE      Node.js for the cluster, such as .tools/node-26/bin/node (default: this one)
+  --node FILE      Node.js for the cluster (default: this one)
   --port-offset N  number to add to every port (default 29000)
   --json FILE      writes the figures to FILE after each control plane`;
 

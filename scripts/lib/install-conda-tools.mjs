@@ -46,6 +46,7 @@ const PROGRAMS = {
  */
 const ENVIRONMENTS = {
   "runc=1.4.1": "recent-runc",
+  // Only its licence is used: all tests run on the machine's Node.
   "nodejs=26.10.0": "node-26",
   // Node 26 does not start under Wine 8.
   "nodejs=22.22.2": "node-windows",

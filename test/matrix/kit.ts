@@ -1,9 +1,8 @@
 /**
  * The folder with everything that a test machine gets from the clone. All users can read it:
  *
- *   bin/                  sagong and kubectl
+ *   bin/                  sagong, kubectl and Node
  *   sagong/               the bundled package with its dependencies
- *   node-26/              Node
  *   recent-runc/          runc with its libraries
  *   registry/             the data of `sagong registry`, with the image
  */
@@ -22,17 +21,16 @@ import { hasMachines, Machine } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
 import { IMAGE_PATH, PAGE, REGISTRY_PORT, startRegistry } from "./outside.js";
-import { DIMENSIONS } from "./rows.js";
 import { Shell } from "./shell.js";
 
 const TOOLS = `${repositoryRoot()}/.tools`;
-const ENVIRONMENTS = ["recent-runc", ...DIMENSIONS.node.map((version) => `node-${version}`)];
+const RUNC = "recent-runc";
 
 /** Whether this machine can run the matrix. Prints what is missing, or throws in CI. */
 export function canRunMatrix(): boolean {
   if (!hasMachines() || !findTool("kubectl") || !findTool("wirefilter")) return false;
   const missing =
-    missingForImages(process.env) ?? ENVIRONMENTS.find((name) => !existsSync(`${TOOLS}/${name}`));
+    missingForImages(process.env) ?? (existsSync(`${TOOLS}/${RUNC}`) ? undefined : RUNC);
   if (missing === undefined) return true;
   if (process.env["CI"] === "true")
     throw new Error(`${missing} is not installed: run node scripts/install-tools.mjs`);
@@ -63,7 +61,8 @@ async function addPrograms(kit: string): Promise<void> {
   mkdirSync(`${kit}/bin`);
   const copies = [
     [findTool("kubectl") ?? "", "bin/kubectl"],
-    ...ENVIRONMENTS.map((name) => [`${TOOLS}/${name}`, name]),
+    [process.execPath, "bin/node"],
+    [`${TOOLS}/${RUNC}`, RUNC],
   ] as const;
   for (const [from = "", to = ""] of copies) {
     // Hard links cost no time or space, but do not work across disks.

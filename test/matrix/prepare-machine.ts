@@ -54,13 +54,9 @@ export async function prepareMachine(root: Shell, kit: string, row: Row): Promis
   }
 }
 
-/** The variables of the row's user. They choose Node and runc. */
+/** The variables of the row's user. They choose runc. */
 export function variablesOf(kit: string, row: Row): Readonly<Record<string, string>> {
-  const own = [
-    "bin",
-    `node-${row.node}/bin`,
-    ...(row.runc === "recent" ? ["recent-runc/bin"] : []),
-  ];
+  const own = ["bin", ...(row.runc === "recent" ? ["recent-runc/bin"] : [])];
   const path = [
     ...own.map((name) => `${kit}/${name}`),
     row.user === "root" ? ROOT_PATH : USER_PATH,

@@ -26,7 +26,6 @@ const BUNDLE = "node scripts/build/program.mjs";
 const JSON_FLAG = '--json "$JSON"';
 const TESTS = 'TEST_TOTALS="$JSON"';
 const E2E = `${BUNDLE} && ${VERIFY} conformance --binary "$E2E" --images "$IMAGES" --results "$LOGS"`;
-const NODE = "node-26/bin/node";
 const RELEASES = COMMITS.map((commit) => `released/${commit}/bin/sagong.mjs`);
 
 /** @type {readonly Step[]} */
@@ -146,7 +145,6 @@ export const STEPS = [
     checks: "one scenario on several kinds of machines",
     minutes: 6,
     command: `${VERIFY} matrix`,
-    tools: [NODE],
   },
   {
     name: "deploy",
@@ -190,11 +188,11 @@ export const STEPS = [
   ),
   {
     ...benchmark(
-      "start --before .tools/released/0dac0e76a --idle 300 --sample 60",
+      "start --before .tools/released/63f924d5c --idle 300 --sample 60",
       30,
       "start time, and the cost of an idle cluster",
     ),
-    tools: [NODE, "released/0dac0e76a/bin/sagong.mjs"],
+    tools: ["released/63f924d5c/bin/sagong.mjs"],
   },
   benchmark("answers", 3, "CPU time of why and plan"),
   benchmark("limits", 10, "large requests to the API server"),
@@ -220,6 +218,6 @@ export const STEPS = [
 
 /** @param {string} words @param {number} minutes @param {string} checks @returns {Step} */
 function benchmark(words, minutes, checks) {
-  const command = `${BUNDLE} && .tools/${NODE} scripts/bench.mjs ${words} ${JSON_FLAG}`;
-  return { name: `bench-${words.split(" ")[0]}`, checks, minutes, command, tools: [NODE] };
+  const command = `${BUNDLE} && node scripts/bench.mjs ${words} ${JSON_FLAG}`;
+  return { name: `bench-${words.split(" ")[0]}`, checks, minutes, command };
 }
