@@ -17,7 +17,7 @@ import { writeJson } from "../lib/write-json.mjs";
 const HELP = `npm run bench -- start [flags]
 
   --only KIND,…    library (startCluster()), processes (sagong start), single (default: all)
-  --before DIR     also start the release in DIR, in turns, such as .tools/released/0dac0e76a
+  --before DIR     also start the release in DIR, in turns, such as .tools/released/63f924d5c
   --rounds N       number of starts of each kind (default 3)
   --idle N         seconds without work before the memory is measured, in the last round (default 30)
   --sample N       seconds after that in which CPU time, wake-ups and writes are counted (default 30)

@@ -20,7 +20,7 @@ import { pathToFileURL } from "node:url";
 import { root } from "./prepare.mjs";
 
 /** The commits of the releases. test/support/tools.ts has the same list. */
-export const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a"];
+export const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a", "63f924d5c"];
 const SHIPPED = ["package.json", "bin", "dist"];
 
 /** Builds each release in `.tools/released/COMMIT` if it is missing. @param {string} tools */

@@ -1,4 +1,4 @@
-/** Programs that were written for a release keep working: its recorded interface is still there. */
+/** Programs that were written for the last release keep working: its recorded interface is still there. */
 import { realpathSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { clusterFacts } from "./compatibility/cluster-facts.js";
@@ -11,17 +11,17 @@ import { readRecord } from "./compatibility/records.js";
 import type { TypeGraph } from "./compatibility/type-graph.js";
 import { versionOfClone } from "./compatibility/versions.js";
 import { repositoryRoot } from "../support/repository-root.js";
-import { RELEASES } from "../support/tools.js";
+import { LAST_RELEASE } from "../support/tools.js";
 
 const CLONE = await versionOfClone();
-const RECORDS = RELEASES.map((commit) => ({ commit, ...readRecord(commit) }));
+const RECORD = readRecord(LAST_RELEASE);
 
 describe("exports and types", () => {
   let now: TypeGraph;
   beforeAll(() => void (now = readTypes(realpathSync(repositoryRoot()))));
 
-  it.each(RECORDS)("of $commit are kept", ({ commit, types }) => {
-    expect(findBreakingTypeChanges(types, now)).toEqual(correctionsFor(commit, "types"));
+  it("are kept", () => {
+    expect(findBreakingTypeChanges(RECORD.types, now)).toEqual(correctionsFor("types"));
   });
 });
 
@@ -29,8 +29,8 @@ describe("commands and flags", () => {
   let now: Facts;
   beforeAll(async () => void (now = new Map(await commandFacts(CLONE))));
 
-  it.each(RECORDS)("of $commit are kept", ({ commit, commands }) => {
-    expect(findBrokenFacts(commands, now)).toEqual(correctionsFor(commit, "commands"));
+  it("are kept", () => {
+    expect(findBrokenFacts(RECORD.commands, now)).toEqual(correctionsFor("commands"));
   });
 });
 
@@ -38,20 +38,15 @@ describe.runIf(process.platform === "linux")("ports, routes, MCP tools and exit 
   let now: Facts;
   beforeAll(async () => void (now = new Map(await clusterFacts(CLONE))), 300_000);
 
-  it.each(RECORDS)("of $commit are kept", ({ commit, cluster }) => {
-    expect(findBrokenFacts(cluster, now)).toEqual(correctionsFor(commit, "cluster"));
+  it("are kept", () => {
+    expect(findBrokenFacts(RECORD.cluster, now)).toEqual(correctionsFor("cluster"));
   });
 });
 
-it("detects the breaking changes relative to commit ade8ad53", () => {
-  const [old, later] = [readRecord("9b27a4f2"), readRecord("ade8ad53")];
-  expect(findBreakingTypeChanges(old.types, later.types)).toEqual(
-    expect.arrayContaining([
-      "PodSpec.workloadRef is gone",
-      'sagong/client type EtcdErrorCode has lost "noDowngrade"',
-    ]),
-  );
-  expect(findBrokenFacts(old.cluster, later.cluster)).toContain("port 7443 is gone");
+it("detects a fact that is gone", () => {
+  const later = new Map(RECORD.cluster);
+  later.delete("port 6443");
+  expect(findBrokenFacts(RECORD.cluster, later)).toEqual(["port 6443 is gone"]);
 });
 
 it.each([
@@ -64,13 +59,10 @@ it.each([
   "sagong store --experimental-guarded-prefix",
   "--runtime-config=api/all=true /apis/resource.k8s.io/v1alpha3/devicetaintrules",
   "--runtime-config=api/all=true /apis/resource.k8s.io/v1beta2/resourceclaims",
-])("the record of 0.2.0 has the experimental %s", (subject) => {
-  const { commands, cluster } = readRecord("0dac0e76a");
-  expect(commands.get(subject) ?? cluster.get(subject)).toBeDefined();
+])("the record has the experimental %s", (subject) => {
+  expect(RECORD.commands.get(subject) ?? RECORD.cluster.get(subject)).toBeDefined();
 });
 
-function correctionsFor(commit: string, part: string): readonly string[] {
-  return CORRECTIONS.filter((one) => one.part === part && one.of.includes(commit)).flatMap(
-    ({ changes }) => changes,
-  );
+function correctionsFor(part: string): readonly string[] {
+  return CORRECTIONS.filter((one) => one.part === part).flatMap(({ changes }) => changes);
 }

@@ -35,7 +35,6 @@ export type Tool =
   | "wine"
   | "wirefilter"
   | "zsh"
-  | "node-26/bin/node"
   | "node-windows/node.exe"
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`
@@ -54,7 +53,8 @@ export function findModule(name: keyof typeof MODULES): string | undefined {
 }
 
 /** The commits of the releases, oldest first. */
-export const RELEASES = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a"] as const;
+export const RELEASES = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a", "63f924d5c"] as const;
+export const LAST_RELEASE: (typeof RELEASES)[number] = "63f924d5c";
 
 /** Whether `commit` is the release `first` or a later one. */
 export function isSince(first: (typeof RELEASES)[number], commit: string): boolean {
