@@ -1,6 +1,6 @@
 // Options for operations on a cluster's objects.
 import type { UndoSinceOptions as PlanOptions } from "@sagong/client/objects";
-import { checkOptions, type OptionNames } from "./known-options.js";
+import { checkOptions, checkSelectors, checkString, type OptionNames } from "./known-options.js";
 
 /** YAML or JSON text with one or more objects, or an object. */
 export type ManifestSource = string | object;
@@ -108,11 +108,15 @@ const NAMES: { readonly [Name in keyof Operations]: OptionNames<Operations[Name]
   url: { namespace: true, timeoutMs: true, port: true },
 };
 
-/** Returns the options of an operation. Throws `TypeError` if one is misspelt. */
+/** Returns the options of an operation. Throws `TypeError` if one is misspelt, or is a selector without a value. */
 export function checkOptionNames<Name extends keyof Operations>(
   operation: Name,
   options: Operations[Name] | undefined,
 ): Operations[Name] | undefined {
-  if (options) checkOptions(`${operation}()`, options, NAMES[operation]);
+  if (!options) return undefined;
+  checkOptions(`${operation}()`, options, NAMES[operation]);
+  checkSelectors(`${operation}()`, options);
+  // `null` would mean the whole cluster.
+  if (options.namespace !== undefined) checkString(`${operation}(): namespace`, options.namespace);
   return options;
 }

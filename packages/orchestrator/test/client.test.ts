@@ -40,6 +40,41 @@ describe("connectCluster()", () => {
     expect(failure).toMatchObject({ reason: "NotFound", message: 'configmaps "a" not found' });
   });
 
+  it("refuses a missing name or selector, which would reach all objects", async () => {
+    const { configMaps } = client;
+    const unset = undefined as never;
+    await configMaps.create(config("kept", "1"));
+    for (const call of [
+      () => configMaps.delete(unset),
+      () => configMaps.delete(""),
+      () => configMaps.delete(".."),
+      () => configMaps.get(unset),
+      () => configMaps.patch(unset, {}),
+      () => configMaps.list({ labelSelector: unset }),
+      () => configMaps.list({ labelselector: "a=b" } as never),
+      () => configMaps.list({ selector: "a=b" } as never),
+      () => configMaps.list("a=b" as never),
+      () => configMaps.informer({ fieldSelector: unset }),
+      () => client.undoSince(unset),
+      () => client.undoSince("1s", { by: unset }),
+      () => client.undoSince("1s", { except: unset }),
+      () => client.undoSince("1s", { namespace: null as never }),
+    ]) {
+      await expect(call()).rejects.toThrow(TypeError);
+    }
+    await configMaps.delete("kept");
+  });
+
+  it("uses the client's namespace if the option is undefined", async () => {
+    await using other = connectCluster({
+      kubeconfig: cluster.kubeconfig,
+      namespace: "kube-public",
+    });
+    const manifest = { apiVersion: "v1", kind: "ConfigMap", ...config("placed", "1") };
+    const [made] = await other.apply(manifest, { namespace: undefined as never });
+    expect(made?.metadata.namespace).toBe("kube-public");
+  });
+
   it("warns about unknown fields, as kubectl does", async () => {
     const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const object = { ...config("typo", "1"), datas: {} };

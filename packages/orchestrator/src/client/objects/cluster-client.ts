@@ -39,6 +39,7 @@ import type {
 } from "@sagong/client/objects";
 import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import { ClusterObjects } from "../../cluster-objects.js";
+import { checkString } from "../../known-options.js";
 import {
   type ApplyOptions,
   type HistoryOptions,
@@ -139,6 +140,12 @@ export function createClusterClient(
   const objects = new ClusterObjects(connection, { clock, warn });
   const of = <T extends KubeObject>(resource: Resource<T>): ResourceClient<T> =>
     new TypedResourceClient(resource, { client, clock, namespace });
+  const inNamespace = <Options extends { readonly namespace?: string | undefined }>(
+    options?: Options,
+  ) => ({
+    ...options,
+    namespace: options?.namespace ?? namespace,
+  });
   const close = (): Promise<void> => {
     objects.close();
     return client.close();
@@ -162,25 +169,28 @@ export function createClusterClient(
       return of({ group, version, resource: plural, kind, namespaced });
     },
     apply: async (manifests, options) =>
-      objects.apply(manifests, { namespace, ...checkOptionNames("apply", options) }),
+      objects.apply(manifests, inNamespace(checkOptionNames("apply", options))),
     at: async (when) => {
       const server = `${config.server.replace(/\/$/, "")}${await objects.pathPrefixAt(when)}`;
       return createClusterClient({ ...config, server }, { clock, warn });
     },
     history: async (target, options) =>
-      objects.history(target, { namespace, ...checkOptionNames("history", options) }),
+      objects.history(target, inNamespace(checkOptionNames("history", options))),
     undo: async (target, options) =>
-      objects.undo(target, { namespace, ...checkOptionNames("undo", options) }),
+      objects.undo(target, inNamespace(checkOptionNames("undo", options))),
     recentChanges: async (options) =>
-      objects.recentChanges({ namespace, ...checkOptionNames("recentChanges", options) }),
+      objects.recentChanges(inNamespace(checkOptionNames("recentChanges", options))),
     undoSince: async (when, options) =>
-      objects.undoSince(when, { namespace, ...checkOptionNames("undoSince", options) }),
+      objects.undoSince(
+        checkString("undoSince(): when", when),
+        inNamespace(checkOptionNames("undoSince", options)),
+      ),
     ready: async (target, options) =>
-      objects.ready(target, { namespace, ...checkOptionNames("ready", options) }),
+      objects.ready(target, inNamespace(checkOptionNames("ready", options))),
     logs: async (target, options) =>
-      objects.logs(target, { namespace, ...checkOptionNames("logs", options) }),
+      objects.logs(target, inNamespace(checkOptionNames("logs", options))),
     url: async (target, options) =>
-      objects.url(target, { namespace, ...checkOptionNames("url", options) }),
+      objects.url(target, inNamespace(checkOptionNames("url", options))),
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -7,7 +7,7 @@ import { type Clock, createLogger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
 
-/** Selects objects by namespace, labels and fields. */
+/** Selects objects by namespace, labels and fields. A selector that is `undefined` causes a `TypeError`. */
 export interface Selection {
   /** Default: the client's namespace. `""`: all namespaces. */
   readonly namespace?: string | undefined;

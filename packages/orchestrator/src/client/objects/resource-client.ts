@@ -3,6 +3,12 @@ import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { DeleteOptions, ObjectClient, PatchType } from "@sagong/client";
 import {
+  checkOptions,
+  checkSelectors,
+  checkString,
+  type OptionNames,
+} from "../../known-options.js";
+import {
   startInformer,
   type InformerOptions,
   type LiveObjects,
@@ -63,6 +69,12 @@ export interface ResourceClientDependencies {
   readonly namespace: string;
 }
 
+const SELECTION: OptionNames<Selection> = {
+  namespace: true,
+  labelSelector: true,
+  fieldSelector: true,
+};
+
 export class TypedResourceClient<T extends KubeObject> implements ResourceClient<T> {
   readonly #resource: Resource<T>;
   readonly #dependencies: ResourceClientDependencies;
@@ -72,12 +84,12 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
     this.#dependencies = dependencies;
   }
 
-  get(name: string, { namespace, signal }: ObjectOptions = {}): Promise<T> {
+  async get(name: string, { namespace, signal }: ObjectOptions = {}): Promise<T> {
     return this.#client.get(this.#resource, this.#key(name, namespace), { signal });
   }
 
   async list(options: Selection & { readonly signal?: AbortSignal } = {}): Promise<readonly T[]> {
-    return (await this.#client.list(this.#resource, this.#withSelectionNamespace(options))).items;
+    return (await this.#client.list(this.#resource, this.#select("list()", options))).items;
   }
 
   create(object: T, { namespace, ...options }: ObjectWriteOptions = {}): Promise<T> {
@@ -96,7 +108,7 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
     );
   }
 
-  patch(
+  async patch(
     name: string,
     patch: object,
     { namespace, type = "strategic-merge", ...options }: ObjectPatchOptions = {},
@@ -105,12 +117,12 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
     return this.#client.patch(this.#resource, key, patch, { type, ...options });
   }
 
-  delete(name: string, { namespace, ...options }: ObjectDeleteOptions = {}): Promise<void> {
+  async delete(name: string, { namespace, ...options }: ObjectDeleteOptions = {}): Promise<void> {
     return this.#client.delete(this.#resource, this.#key(name, namespace), options);
   }
 
-  informer(options: InformerOptions = {}): Promise<LiveObjects<T>> {
-    return startInformer(this.#resource, this.#withSelectionNamespace(options), this.#dependencies);
+  async informer(options: InformerOptions = {}): Promise<LiveObjects<T>> {
+    return startInformer(this.#resource, this.#select("informer()", options), this.#dependencies);
   }
 
   get #client(): ObjectClient {
@@ -122,10 +134,19 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
   }
 
   #key(name: string, namespace: string | undefined): ObjectKey {
+    // The path of such a name is that of all objects of the kind, or of their namespace.
+    if (["", ".", ".."].includes(checkString("name", name))) {
+      throw new TypeError(`name is "${name}", expected the name of a ${this.#resource.kind}`);
+    }
     return { name, namespace: this.#place(namespace) };
   }
 
-  #withSelectionNamespace<O extends Selection>(options: O): O {
+  #select<O extends Selection>(caller: string, options: O): O {
+    if (typeof options !== "object" || "selector" in options) {
+      throw new TypeError(`${caller}: expected options such as { labelSelector: "app=web" }`);
+    }
+    checkOptions<Selection>(caller, options, SELECTION);
+    checkSelectors(caller, options);
     return { ...options, namespace: this.#place(options.namespace) };
   }
 

@@ -2,9 +2,9 @@
  * Transaction conditions on a key, written as plain data or built with `key()`. Also converts them
  * to etcd's messages.
  */
-import { encodeUtf8 } from "@sagong/base";
 import { Compare, CompareResult, CompareTarget } from "@sagong/kv/client";
 import { type Codec, encodeWith, text } from "./codec.js";
+import { encodeKey } from "./key-range.js";
 
 /** Comparison operator of a condition. */
 export type Comparison = "=" | "!=" | "<" | ">";
@@ -73,7 +73,7 @@ export function compareOf<Value>(condition: Condition<Value>, codec: Codec<Value
     throw new TypeError(`Cannot compare by "${is}": expected one of =, !=, <, >`);
   }
   return Compare.create({
-    key: encodeUtf8(name),
+    key: encodeKey("the key of a condition", name),
     result: COMPARISONS[is],
     ...targetOf(what, condition, codec),
   });

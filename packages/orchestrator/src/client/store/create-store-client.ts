@@ -3,7 +3,7 @@
  * provides failover, safe retries and watches that continue after lost connections. Clients created
  * by `namespace()` and `as()` share its connections.
  */
-import { type Clock, concatBytes, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { type Clock, concatBytes, decodeUtf8 } from "@sagong/base";
 import {
   namespacedClient,
   type RangeRequest,
@@ -18,7 +18,7 @@ import { type Codec, encodeWith, text } from "./codec.js";
 import { compareOf } from "./condition.js";
 import { type Election, QueueElection } from "./election.js";
 import { type Entry, entryOf } from "./entry.js";
-import { boundsOf, type KeyRange } from "./key-range.js";
+import { boundsOf, encodeKey, type KeyRange } from "./key-range.js";
 import { HeldLease, type Lease } from "./lease.js";
 import { HeldLock, type Lock } from "./lock.js";
 import { acquireQueuePosition, type HoldOptions, type QueueDependencies } from "./queue-place.js";
@@ -127,7 +127,7 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
 
   async put(key: string, value: Value | Uint8Array, options: PutOptions = {}): Promise<number> {
     const lease = options.lease?.id ?? 0n;
-    const request = { key: encodeUtf8(key), value: encodeWith(this.#codec, value), lease };
+    const request = { key: encodeKey("key", key), value: encodeWith(this.#codec, value), lease };
     return revisionOf((await this.#client.put(request, options)).header);
   }
 
@@ -173,6 +173,7 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
 
   async watch(range: KeyRange, options: WatchOptions = {}): Promise<Watch<Value>> {
     const { previous = false, onLost, signal } = options;
+    boundsOf(range); // An invalid range fails here, and not at the first change.
     // Reads the revision first, so that the watch sees every put that follows.
     const revision =
       options.after ?? revisionOf((await this.#readCurrentRevision(range, signal)).header);
@@ -208,7 +209,7 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
   }
 
   namespace(prefix: string): StoreClient<Value> {
-    const client = namespacedClient(this.#client, encodeUtf8(prefix));
+    const client = namespacedClient(this.#client, encodeKey("namespace(): prefix", prefix));
     return new EtcdStoreClient({ ...this.#foundation, client, parent: this.#closed });
   }
 

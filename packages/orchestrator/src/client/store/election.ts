@@ -1,8 +1,9 @@
 /** Leader election between programs. The leader also publishes a value. */
-import { encodeUtf8, equalBytes } from "@sagong/base";
+import { equalBytes } from "@sagong/base";
 import { Queue, setValue } from "@sagong/kv/client";
 import { type Codec, encodeWith } from "./codec.js";
 import { type Entry, entryOf } from "./entry.js";
+import { encodeKey } from "./key-range.js";
 import {
   acquireQueuePosition,
   type Held,
@@ -85,7 +86,11 @@ export class QueueElection<Value> implements Election<Value> {
   }
 
   #queue(signal: AbortSignal | undefined): Queue {
-    return new Queue(this.#dependencies.client, encodeUtf8(this.#name), this.#signalOf(signal));
+    return new Queue(
+      this.#dependencies.client,
+      encodeKey("name", this.#name),
+      this.#signalOf(signal),
+    );
   }
 
   #signalOf(signal: AbortSignal | undefined): AbortSignal {

@@ -1,4 +1,5 @@
 import { encodeUtf8, prefixEnd } from "@sagong/base";
+import { checkString } from "../../known-options.js";
 
 /** Selects keys: one key, all keys with a prefix, or a range. */
 export type KeyRange =
@@ -18,12 +19,18 @@ export interface RangeBounds {
 /** etcd's notation for "starting at the first key". */
 const FIRST_KEY: Uint8Array = Uint8Array.of(0);
 
+/** Throws `TypeError` if a part of the range is missing. */
 export function boundsOf(range: KeyRange): RangeBounds {
-  if (typeof range === "string") return { key: encodeUtf8(range) };
+  if (typeof range !== "object" || range === null) return { key: encodeKey("key", range) };
   if ("prefix" in range) {
-    const prefix = encodeUtf8(range.prefix);
+    const prefix = encodeKey("prefix", range.prefix);
     return { key: prefix.length === 0 ? FIRST_KEY : prefix, rangeEnd: prefixEnd(prefix) };
   }
-  const { from, to } = range;
-  return { key: from === "" ? FIRST_KEY : encodeUtf8(from), rangeEnd: encodeUtf8(to) };
+  const from = encodeKey("from", range.from);
+  return { key: from.length === 0 ? FIRST_KEY : from, rangeEnd: encodeKey("to", range.to) };
+}
+
+/** Encodes a key or a part of one. Throws `TypeError` if it is not a string. */
+export function encodeKey(field: string, key: string): Uint8Array {
+  return encodeUtf8(checkString(field, key));
 }

@@ -3,9 +3,10 @@
  * key is first. The key is attached to a lease and disappears with it. `etcdctl lock`, `etcdctl
  * elect` and clientv3 use the same queues.
  */
-import { decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { decodeUtf8 } from "@sagong/base";
 import { leave, Queue, type EtcdClient, type JoinResult } from "@sagong/kv/client";
 import type { Condition } from "./condition.js";
+import { encodeKey } from "./key-range.js";
 import type { Lease } from "./lease.js";
 
 /** Options of `lock()` and `campaign()`. */
@@ -108,12 +109,13 @@ export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
   { client, lease: grant }: QueueDependencies,
   { name, value, waits, lease: given = DEFAULT_TTL, signal }: QueueRequest,
 ): Promise<Kind | undefined> {
+  const prefix = encodeKey("name", name);
   const isOwnLease = typeof given === "number";
   const lease = isOwnLease ? await grant(given, signal) : given;
   const waiting = AbortSignal.any([lease.ended, ...(signal ? [signal] : [])]);
   let held: Kind | undefined;
   try {
-    const queue = new Queue(client, encodeUtf8(name), waiting);
+    const queue = new Queue(client, prefix, waiting);
     const place = await queue.join(lease.id, value);
     held = make({ client, place, lease, isOwnLease });
     if (waits) await queue.waitUntilFirst(place);

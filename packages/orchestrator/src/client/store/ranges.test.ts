@@ -76,6 +76,30 @@ describe("StoreClient", () => {
   });
 });
 
+describe("a missing value", () => {
+  const unset = undefined as never;
+  it.each<[field: string, call: () => unknown]>([
+    ["prefix", () => store.delete({ prefix: unset })],
+    ["from", () => store.delete({ from: unset, to: "z" })],
+    ["to", () => store.delete({ from: "a", to: unset })],
+    ["key", () => store.delete(unset)],
+    ["prefix", () => store.txn({ do: [{ delete: { prefix: unset } }] })],
+    ["prefix", () => store.namespace(unset).delete({ prefix: "" })],
+    ["prefix", () => store.list({ prefix: unset })],
+    ["prefix", () => store.watch({ prefix: unset }, { after: 1 })],
+    ["prefix", () => store.admin.users.grant("app", "readwrite", { prefix: unset })],
+    ["password", () => store.admin.users.add("ada", unset)],
+    ["password", () => store.admin.users.setPassword("ada", unset)],
+    ["name", () => store.tryLock(unset)],
+    ["name", () => store.election(unset).leader()],
+    ["condition", () => store.txn({ if: [key(unset).isMissing()], do: [{ delete: "a" }] })],
+  ])("is a TypeError, and changes no key: %s in %s", async (field, call) => {
+    const failure = await Promise.try(call).catch((error: unknown) => error);
+    expect(String(failure)).toMatch(new RegExp(`^TypeError: .*${field} is undefined, expected`));
+    expect(await store.count({ prefix: "" })).toBe(5);
+  });
+});
+
 describe("StoreClient.namespace()", () => {
   it("strips its prefix everywhere, and hides keys outside it", async () => {
     const inside = store.namespace("b/");

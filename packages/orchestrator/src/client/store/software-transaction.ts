@@ -3,11 +3,11 @@
  * alone. Writes are collected and committed together at the end, if the data that was read is
  * unchanged. Otherwise the code runs again.
  */
-import { encodeUtf8 } from "@sagong/base";
 import { EtcdError, type EtcdClient } from "@sagong/kv/client";
 import type { Codec } from "./codec.js";
 import { compareOf, type Condition, key as keyIs } from "./condition.js";
 import { type Entry, entryOf } from "./entry.js";
+import { encodeKey } from "./key-range.js";
 import { type Operation, requestOf } from "./transaction.js";
 
 /**
@@ -186,7 +186,7 @@ class Attempt<Value> implements SoftwareTransaction<Value> {
     key: string,
     revision: number,
   ): Promise<{ readonly entry: Entry<Value> | undefined; readonly revision: number }> {
-    const request = { key: encodeUtf8(key), revision };
+    const request = { key: encodeKey("key", key), revision };
     const { kvs, header } = await this.#client.range(request, { signal: this.#signal });
     const entry = kvs[0] && entryOf(kvs[0], this.#codec);
     return { entry, revision: header?.revision ?? 0 };

@@ -2,7 +2,6 @@
  * Transactions as plain data, and their conversion to and from etcd's messages. Each result's type
  * follows from its operation.
  */
-import { encodeUtf8 } from "@sagong/base";
 import {
   DeleteRangeRequest,
   PutRequest,
@@ -13,7 +12,7 @@ import {
 import { type Codec, encodeWith } from "./codec.js";
 import type { Condition } from "./condition.js";
 import { type Entry, entryOf } from "./entry.js";
-import { boundsOf, type KeyRange } from "./key-range.js";
+import { boundsOf, encodeKey, type KeyRange } from "./key-range.js";
 
 /** One operation of a transaction: `{ put, value }`, `{ get }`, `{ list }` or `{ delete }`. */
 export type Operation<Value = string> =
@@ -79,7 +78,7 @@ export function requestOf<Value>(operation: Operation<Value>, codec: Codec<Value
   if ("put" in operation) {
     const { put: key, value, lease } = operation;
     const request = {
-      key: encodeUtf8(key),
+      key: encodeKey("put", key),
       value: encodeWith(codec, value),
       lease: lease?.id ?? 0n,
     };

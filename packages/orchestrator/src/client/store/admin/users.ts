@@ -24,6 +24,7 @@ import {
   PermissionType,
   type EtcdClient,
 } from "@sagong/kv/client";
+import { checkString } from "../../../known-options.js";
 import { boundsOf, type KeyRange } from "../key-range.js";
 
 /** Kind of access that a role has to keys. */
@@ -92,6 +93,7 @@ export class StoreUsers implements Users {
   }
 
   async add(name: string, password: string): Promise<void> {
+    checkString("password", password);
     await this.#client.call(methods.userAdd, AuthUserAddRequest.create({ name, password }));
   }
 
@@ -100,6 +102,7 @@ export class StoreUsers implements Users {
   }
 
   async setPassword(name: string, password: string): Promise<void> {
+    checkString("password", password);
     const request = AuthUserChangePasswordRequest.create({ name, password });
     await this.#client.call(methods.userChangePassword, request);
   }
