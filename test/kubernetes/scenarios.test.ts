@@ -28,8 +28,6 @@ const UNLIMITED =
   "kubectl get events --all-namespaces --field-selector=reason=LimitsNotEnforced --output=name";
 const NO_GROUPS = "this machine lets us make no control groups";
 const NO_NAMES = "pods ask the cluster's DNS where the node is root's";
-/** These lines of `apply` and `why` depend on the machine. Other tests check them. */
-const NO_CONTAINER = /^(?:Warning: \S+ gets no container on| *pod\/\S+ has no container:) .*\n/gm;
 const CLIENTS = [
   "kubectl-1.31",
   "kubectl-1.32",
@@ -76,8 +74,7 @@ describe.skipIf(found.length === 0)("scenarios", () => {
       if (file === "limits.txt" && (await shell(UNLIMITED)).stdout !== "") skip(NO_GROUPS);
       for (const step of parseScenario(readFileSync(join(FOLDER, file), "utf8"))) {
         const attempt = async (): Promise<void> => {
-          const { code, stdout: printed } = await shell(step.command);
-          const stdout = printed.replaceAll(NO_CONTAINER, "");
+          const { code, stdout } = await shell(step.command);
           const { expected, exitCode } = step;
           const shown = isAsExpected(stdout, expected) ? expected : stdout.trimEnd();
           // The result is a single text, because the one-line failure report shows its beginning.

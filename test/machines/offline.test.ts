@@ -1,6 +1,6 @@
 /**
  * Tests an offline machine, where packets to other machines get no answer. Pods run from images
- * that are already present. If an image is missing, the pod's command runs as a host process.
+ * that are already present. If an image is missing, the pod waits.
  */
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -57,12 +57,13 @@ describe.skipIf(
     await network.close();
   }, LIMIT_MS);
 
-  it("runs pods from images and as processes, and names the setting to change if an image is missing", async () => {
+  it("runs pods from images and as processes, and starts no process if an image is missing", async () => {
     expect(cluster.said).toContain("containers   from their images, by runc");
     const look = 'echo "$POD_IP $SAGONG_ROOT"; ls /home; exec sleep 1000';
     for (const [name, image] of [
       ["image", IMAGE],
-      ["process", "registry.example/none:1"],
+      ["process", "host"],
+      ["waiting", "registry.example/none:1"],
     ] as const) {
       await kubectl("run", name, `--image=${image}`, "--command", "--", "sh", "-c", look);
     }
@@ -71,8 +72,10 @@ describe.skipIf(
       kubectl("get", "pod", name, "-o", "jsonpath={.status.podIP}");
     expect(await kubectl("logs", "image")).toBe(`${await ip("image")} /\nweb\n`);
     expect(await kubectl("logs", "process")).toContain(`${await ip("process")} ${cluster.dataDir}`);
-    const events = await kubectl("events", "--for=pod/process", "--types=Warning");
-    expect(events).toMatch(/"registry\.example\/none:1" is not available.*--container-runtime=oci/);
+    const reason = "{.status.containerStatuses[0].state.waiting.reason}";
+    await expect
+      .poll(() => kubectl("get", "pod", "waiting", "-o", `jsonpath=${reason}`), { timeout: 60_000 })
+      .toMatch(/ErrImagePull|ImagePullBackOff/);
     expect(await kubectl("events", "--for=pod/image", "--types=Warning")).toBe("");
   });
 });

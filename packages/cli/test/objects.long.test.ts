@@ -56,22 +56,6 @@ spec:
 `;
 
 describe("sagong apply", () => {
-  it(
-    "warns on standard error that a pod has no container, as get does",
-    { timeout: LIMIT_MS },
-    async () => {
-      const { run } = await inNamespace();
-      const applied = await run(applyCommand, "-f -", { stdin: deployment("shop:1", 1) });
-      expect(applied).toMatchObject({ code: 0, out: "deployment.apps/web created\n" });
-      expect(applied.err).toContain("deployment.apps/web gets no container on node/node-1");
-      await run(rolloutCommand, "status deployment/web");
-      const listed = await run(getCommand, "pods");
-      expect(listed.err).toMatch(/^Warning: pod\/web-\S+ has no container/);
-      expect(listed.out).not.toContain("container");
-      expect(await run(getCommand, "pods -o json")).toMatchObject({ code: 0, err: "" });
-    },
-  );
-
   it("creates an object, then patches it against the last applied configuration", async () => {
     const { run, namespace } = await inNamespace();
     const apply = (text: string, flags = ""): Promise<CommandResult> =>

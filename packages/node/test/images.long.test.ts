@@ -1,12 +1,19 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EVENTS, NAMESPACES, PODS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
-import { eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import {
+  eventually,
+  openAgentCluster,
+  shellContainer,
+  statusOf,
+} from "@sagong/fixtures/agent-cluster";
 import { expect, it, onTestFinished } from "vitest";
 import { startAuthenticatedRegistry } from "../src/agent/runtime/cri/testing/guarded-registry.js";
 import { missingForImages } from "../src/agent/runtime/oci/testing/shell-image.js";
 import { openNodeRuntime } from "../src/agent/runtime/open-runtime.js";
+import { openProcessRuntime } from "../src/agent/runtime/process/process-runtime.js";
 
 const USER = { username: "ann", password: "secret" };
 const lacks = missingForImages(process.env);
@@ -63,5 +70,33 @@ it.skipIf(lacks !== undefined)(
     for (const name of ["stranger", "stranger-again"]) {
       await client.delete(PODS, { namespace: "other", name }, { gracePeriodSeconds: 0 });
     }
+  },
+);
+
+it.skipIf(lacks !== undefined)(
+  `a command waits for runc, then for its registry, and never runs on the machine${why}`,
+  async () => {
+    const imageDir = mkdtempSync(join(tmpdir(), "sagong-agent-images-"));
+    onTestFinished(() => rmSync(imageDir, { recursive: true, force: true }));
+    const podCidr = "127.93.0.0/16";
+    let hasRunc = false;
+    const cluster = await openAgentCluster({
+      podCidr,
+      openRuntime: (rootDir, parts) =>
+        hasRunc
+          ? openNodeRuntime({ kind: "auto", rootDir, podCidr, imageDir }, parts)
+          : openProcessRuntime({ rootDir, podCidr, whyOnlyHostImage: "it needs runc" }, parts),
+    });
+    onTestFinished(() => cluster.close());
+    const marker = join(imageDir, "has-run");
+    const waitsWith = (text: RegExp) => (pod: Pod) =>
+      expect(statusOf(pod, "main").state?.waiting?.message).toMatch(text);
+    const job = shellContainer("main", `: >${marker}`, { image: "127.0.0.1:1/job:1" });
+    await cluster.run("job", [job]);
+    await cluster.until("job", waitsWith(/it needs runc.*--container-runtime=process/));
+    hasRunc = true;
+    await cluster.restart();
+    await cluster.until("job", waitsWith(/pull/));
+    expect(existsSync(marker)).toBe(false);
   },
 );

@@ -212,14 +212,7 @@ export {
   sentImageReference,
 } from "./deploy/sent-images.js";
 export { isHostImage } from "./host-image.js";
-export {
-  HOST_PROCESS_CHECK,
-  HOST_PROCESS_FALLBACK,
-  HOST_PROCESS_FORBIDDEN,
-  PROCESS_HANDLER,
-  requiresContainer,
-  skippedImages,
-} from "./host-processes.js";
+export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
 export {
   FIX_PREFIX,
   POD_CHECK_CONDITION,

@@ -12,7 +12,6 @@ import {
   createStabilityCheck,
   followObjects,
   judgeReadiness,
-  noContainerWarning,
   ObjectError,
   type PodProblem,
   podReadinessProblem,
@@ -236,8 +235,6 @@ export class RunningApp {
     const { bad, good, command, strong } = errStyleOf(this.#session.io);
     const text = `${strong(app.service)} ${(kind === "failed" ? bad : good)(verdictText(verdict))}`;
     this.#options.say([text, ...addresses.map(command)].join("  "));
-    const warning = noContainerWarning(this.#currentPods(app));
-    if (warning) this.#options.say(warning);
   }
 
   #updateAll(): void {

@@ -128,7 +128,7 @@ export class DoctorChecks {
         return [
           warningFinding(
             "runtime",
-            "Images need Linux, so pods run as processes",
+            "Images need Linux, so only the image host runs",
             "sagong start --in docker",
           ),
         ];

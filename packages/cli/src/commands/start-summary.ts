@@ -111,7 +111,7 @@ function containersText(layout: ClusterLayout, isSingle: boolean): string {
       return `none can run (--host-processes=never); to run images: ${obstacle}`;
     return `only from their images, by ${basename(findRunc() ?? "runc")}${rootlessLimitsText(layout)}`;
   }
-  if (obstacle !== undefined) return `processes of this machine; to run images: ${obstacle}`;
+  if (obstacle !== undefined) return `only the image "host" runs; to run images: ${obstacle}`;
   return kind === "process"
     ? "processes of this machine (from their images: --container-runtime=oci)"
     : `from their images, by ${basename(findRunc() ?? "runc")} (as processes: --container-runtime=process)${rootlessLimitsText(layout)}`;

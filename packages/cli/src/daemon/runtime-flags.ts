@@ -35,7 +35,7 @@ export function addRuntimeFlags(program: Command): Command {
     .addOption(
       new Option(
         "--container-runtime <kind>",
-        "how containers run: as host processes (process), from their images with runc (oci; Linux), or with containerd or CRI-O (cri); auto: from their images if the machine can run them, and as processes if an image's registry cannot be reached but the machine has the command",
+        "how containers run: as host processes (process), from their images with runc (oci; Linux), or with containerd or CRI-O (cri); auto: as oci, but the node also starts on a machine that runs only the image host",
       )
         .choices(RUNTIME_KINDS)
         .default("auto"),

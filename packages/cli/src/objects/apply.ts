@@ -28,7 +28,6 @@ import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { option, switchOption } from "../session/kubectl-flags.js";
 import { valuesOption } from "../option-description.js";
 import { objectCommand } from "../session/session.js";
-import { warnOfFallback } from "./warn-without-container.js";
 
 interface ApplyFlags extends FileFlags {
   readonly output?: string;
@@ -141,8 +140,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
       const result = applied[at];
       if (result) record(target, result);
     }
-    print(done);
-    return warnOfFallback(session, done);
+    return print(done);
   }
   const errors = await collectErrors(manifests, async (manifest) => {
     const target = manifestTarget(manifest, session);
@@ -150,7 +148,6 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
     if (format?.kind === "name") print(done.slice(-1));
   });
   if (format?.kind !== "name" && done.length > 0) print(done);
-  if (dryRun !== "client") await warnOfFallback(session, done);
   throwAll([...unread, ...errors]);
 }
 

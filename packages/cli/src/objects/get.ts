@@ -27,7 +27,6 @@ import { collectCommaSeparated, option, switchOption } from "../session/kubectl-
 import { valuesOption } from "../option-description.js";
 import { parseTargets, type Target } from "../session/resource-arguments.js";
 import { clusterFlagsText, objectCommand } from "../session/session.js";
-import { includeObjectFor, warnOfRows } from "./warn-without-container.js";
 import { watchTarget } from "./watch-target.js";
 
 export interface GetFlags extends FileFlags, Partial<ConnectionFlags> {
@@ -168,9 +167,7 @@ class GetCommand {
       await this.#runCollectingError(errors, async () => {
         const tables: Table[] = [];
         const { name } = target;
-        const includeObject = this.#sortBy
-          ? ("Object" as const)
-          : includeObjectFor(target.resource);
+        const includeObject = this.#sortBy ? ("Object" as const) : undefined;
         const call = { ...this.#listCallOf(target), name, includeObject };
         for await (const table of this.#session.calls.tables(target.resource, call)) {
           tables.push(table);
@@ -182,8 +179,6 @@ class GetCommand {
     const texts = groupByResource(found).map((group) => this.#tableText(group, withKind));
     const text = texts.filter((one) => one !== "").join("\n");
     this.#session.io.out(text);
-    const rows = found.flatMap(({ tables }) => tables.flatMap((table) => table.rows));
-    warnOfRows(this.#session, rows);
     if (text === "" && errors.length === 0 && !this.#flags.ignoreNotFound)
       this.#reportEmpty(targets);
     else if (this.#session.io.isTerminal && this.#flags.at === undefined) this.#suggestWhy(found);

@@ -7,7 +7,6 @@ import type { Target } from "../session/resource-arguments.js";
 import type { ObjectFormat, OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
 import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";
-import { includeObjectFor, warnOfRows } from "./warn-without-container.js";
 
 export interface WatchView {
   readonly selection: ListCall;
@@ -34,8 +33,7 @@ export async function watchTarget(
   const fieldSelector =
     name === undefined ? options.selection.fieldSelector : `metadata.name=${name}`;
   const { format } = options;
-  const includeObject = format.kind === "table" ? includeObjectFor(resource) : undefined;
-  const selection = { ...options.selection, fieldSelector, includeObject };
+  const selection = { ...options.selection, fieldSelector };
   await (format.kind === "table"
     ? watchTables(session, resource, { ...options, selection, wide: format.wide })
     : watchObjects(session, resource, { ...options, selection, format }));
@@ -50,7 +48,6 @@ async function watchTables(
   const printer = new StreamedTable();
   let columns: Table["columnDefinitions"] = [];
   let headers = options.view.headers;
-  let hasWarned = false;
   const show = (table: Table): void => {
     // Only the first table of a stream contains the column definitions.
     if (table.columnDefinitions?.length > 0) columns = table.columnDefinitions;
@@ -60,7 +57,6 @@ async function watchTables(
       printer.addAll(tableLines(columns, rows, { ...options.view, headers, wide: options.wide })),
     );
     headers = false;
-    hasWarned ||= warnOfRows(session, rows);
   };
   const list = async (since: string | undefined): Promise<string | undefined> => {
     let version: string | undefined;

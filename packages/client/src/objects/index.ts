@@ -86,6 +86,5 @@ export type {
   UndoStep,
   UndoSubject,
 } from "./undo/undo-since-types.js";
-export { fallbackWarning, noContainerWarning, skippableImages } from "./no-container-warnings.js";
 export { type WaitTarget, waitUntilReady } from "./wait-until-ready.js";
 export { formatReadableYaml, withoutManagedFields, yamlText } from "./yaml-text.js";

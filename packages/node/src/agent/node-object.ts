@@ -1,5 +1,5 @@
 /** Builds the Node object that this agent registers and updates. Pure. */
-import { HOST_PROCESS_FALLBACK, NODE_TUNNEL } from "@sagong/api/extensions";
+import { NODE_TUNNEL } from "@sagong/api/extensions";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { isExtendedResource } from "@sagong/api/types";
@@ -20,8 +20,6 @@ export interface NodeFacts {
   /** Size of the disk that holds pods' volumes and logs. */
   readonly ephemeralStorageBytes: number;
   readonly maxPods: number;
-  /** Whether a pod may run as host processes in place of its images. */
-  readonly hasProcessFallback?: boolean;
   readonly system: {
     readonly machineId: string;
     readonly systemUuid: string;
@@ -129,9 +127,7 @@ export function nodeStatus(facts: NodeFacts, input: NodeStatusInput): NonNullabl
       { type: "Hostname", address: facts.name },
     ],
     daemonEndpoints: { kubeletEndpoint: { Port: facts.port } },
-    declaredFeatures: facts.hasProcessFallback
-      ? [...FEATURES, HOST_PROCESS_FALLBACK].toSorted()
-      : FEATURES,
+    declaredFeatures: FEATURES,
     nodeInfo: {
       machineID: system.machineId,
       systemUUID: system.systemUuid,

@@ -27,13 +27,6 @@ export class ImageError extends Error {
   }
 }
 
-/** The image's own registry has answered, and does not provide the image. */
-export class RegistryRefusalError extends ImageError {
-  constructor({ reason, message, retryAfterMs }: ImageError) {
-    super(reason, message, retryAfterMs);
-  }
-}
-
 /** The disk has no room for the image. */
 export class DiskFullError extends ImageError {
   constructor(message: string) {

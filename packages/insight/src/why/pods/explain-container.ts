@@ -45,7 +45,7 @@ import { explainHealth } from "./explain-health.js";
 import { runsToCompletion } from "./explain-lingering.js";
 import { explainSentImage } from "./explain-sent-image.js";
 import { explainSetup } from "./explain-setup.js";
-import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
+import { hostProcessHelp } from "./host-process-help.js";
 import { imageHelp, isRegistryUnreachable } from "./image-help.js";
 import { podTemplate, templateHelp } from "./pod-template.js";
 import { canKillContainer, portHelp } from "./port-help.js";
@@ -239,7 +239,7 @@ function explainImageFailure(facts: Facts, placed: LocatedContainer, told = ""):
   const message = (lacksReason ? pullFailure(facts.events(pod), container) : undefined) ?? told;
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
-  const evidence = [...(message ? [message] : []), ...explainRefusedFallback(facts, pod)];
+  const evidence = message ? [message] : [];
   if (isSentImage(image)) {
     const { reason, help } = explainSentImage(message);
     const text = `${VERDICTS.notStarted} ${containerDisplayName(placed)}: ${reason} ${image}`;

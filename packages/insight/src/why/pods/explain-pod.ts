@@ -40,7 +40,6 @@ import { explainTargets } from "./links/explain-targets.js";
 import { explainNextStart } from "./links/next-start.js";
 import { explainStaleAddresses } from "./links/stale-addresses.js";
 import { explainStaleVariables } from "./links/stale-variables.js";
-import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
 import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
@@ -84,7 +83,7 @@ function explainUndeletedPod(facts: Facts, pod: Stored<Pod>, chain: readonly str
   };
   if (status?.phase === "Failed") return deepen(explainFailure(facts, pod));
   if (!spec?.nodeName) return explainWaiting(facts, pod);
-  const answer = withMissingImages(facts, explainScheduledPod(facts, pod, deepen), [pod]);
+  const answer = explainScheduledPod(facts, pod, deepen);
   return withCauses(answer, policiesOf(facts, pod));
 }
 

@@ -30,11 +30,3 @@ it("explains a container that is not allowed to run as a host process", () => {
     ],
   });
 });
-
-it("explains why a pod without its image does not run as a host process", () => {
-  const pod = waitingPod("shop:1", { reason: "ErrImagePull", message: "no such host" });
-  const involvedObject = { kind: "Pod", ...pod.metadata };
-  const metadata = { namespace: "default", name: "e" };
-  const event = { kind: "Event", metadata, involvedObject, reason, message };
-  expect(explainGivenPod([pod, node, event]).evidence).toEqual(["no such host", message]);
-});

@@ -1,11 +1,6 @@
 /** Advice for pods that are not allowed to run as host processes. Pure. */
 import { NODES } from "@sagong/api";
-import {
-  HOST_PROCESS_FORBIDDEN,
-  isHostImage,
-  PROCESS_HANDLER,
-  requiresContainer,
-} from "@sagong/api/extensions";
+import { isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../facts.js";
 
@@ -26,14 +21,8 @@ export function hostProcessHelp(facts: Facts, pod: Pod): readonly string[] {
   ];
   return [
     ...(steps.length > 0 ? steps : ["delete the pod: a new one runs from its images"]),
-    requiresContainer(pod)
-      ? "or, to run the command on the machine without a container, set the image to host"
-      : "or use a namespace and a node that allow host processes",
+    hasHostImage || spec?.runtimeClassName
+      ? "or use a namespace and a node that allow host processes"
+      : "or, to run the command on the machine without a container, set the image to host",
   ];
-}
-
-/** The node's reason for not falling back to host processes when the pod's image is missing. */
-export function explainRefusedFallback(facts: Facts, pod: Pod): readonly string[] {
-  const event = facts.events(pod).findLast(({ reason }) => reason === HOST_PROCESS_FORBIDDEN);
-  return event?.message === undefined ? [] : [event.message];
 }

@@ -18,7 +18,6 @@ import { controlledBy } from "../object-index.js";
 import { explainPod } from "../pods/explain-pod.js";
 import { explainNextStart } from "../pods/links/next-start.js";
 import { explainStaleAddresses } from "../pods/links/stale-addresses.js";
-import { withMissingImages } from "../pods/missing-image.js";
 import { mergeSimilarAnswers, withAlike } from "../similar-answers.js";
 import { explainRefusedPods } from "./creation-failure.js";
 import { findDoubts } from "../remarks.js";
@@ -194,17 +193,16 @@ export function explainReadyWorkload(
   const remarks = pods
     .slice(0, 1)
     .flatMap((pod) => [...explainNextStart(facts, pod), ...explainStaleAddresses(facts, pod)]);
-  const healthy = withMissingImages(facts, healthyAnswer(about, text), pods);
   return (
     combineProblems(about, problems) ??
-    withCauses(healthy, [
+    withCauses(healthyAnswer(about, text), [
       ...own,
       ...remarks.filter(({ isWell }) => isWell),
       ...findDoubts(
         sampleReadyPods(facts, pods)
           .slice(0, 1)
           .map((pod) => explainPod(facts, pod)),
-      ).filter((doubt) => !healthy.causes?.some((known) => known.text === doubt.text)),
+      ),
     ])
   );
 }

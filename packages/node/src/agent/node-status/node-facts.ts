@@ -29,9 +29,6 @@ export async function readNodeFacts(
     cpus,
     memoryBytes,
     ephemeralStorageBytes: disk.blocks * disk.bsize,
-    hasProcessFallback:
-      options.hostProcesses !== "never" &&
-      (!runtime.features.unpacksImages || runtime.fallbackHandler !== undefined),
     system: {
       machineId,
       systemUuid: readLine("/sys/class/dmi/id/product_uuid") ?? machineId,

@@ -1,7 +1,7 @@
 import type { Container } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { RuntimeFeatures, RuntimeHandler } from "../runtime/runtime.js";
-import { chooseRuntimeHandler } from "./choose-runtime-handler.js";
+import { chooseRuntimeHandler, explainWrongRuntime } from "./choose-runtime-handler.js";
 
 const handler = (unpacksImages: boolean): RuntimeHandler => ({
   features: { unpacksImages, scheme: "x", securityFields: [] } satisfies RuntimeFeatures,
@@ -12,7 +12,6 @@ const handlers = new Map([
   ["oci", images],
 ]);
 const IMAGES = { ...images, handlers };
-const IMAGES_IF_THERE = { ...IMAGES, fallbackHandler: "process" };
 const PROCESSES = { ...processes, handlers };
 
 const choose = (
@@ -26,63 +25,50 @@ const choose = (
   );
 
 describe("chooseRuntimeHandler()", () => {
-  it.each<[string, Omit<Container, "name">]>([
-    ["a command", { image: "nginx", command: ["echo"] }],
-    ["arguments that are a command", { image: "busybox", args: ["echo", "hello"] }],
-    [
-      "a program in a volume",
-      {
-        image: "node",
-        command: ["$(SAGONG_ROOT)/app/run"],
-        volumeMounts: [{ name: "app", mountPath: "/app" }],
-      },
-    ],
-    [
-      "a program in a volume, by relative path",
-      { image: "node", command: ["app/run"], volumeMounts: [{ name: "app", mountPath: "/app/" }] },
-    ],
-  ])(
-    "falls back to host processes if the image is missing and the container specifies %s",
-    (_, container) => {
-      expect(choose(IMAGES_IF_THERE, [container])).toEqual({
-        handler: undefined,
-        fallback: "process",
-      });
-      expect(choose(IMAGES, [container])).toEqual({ handler: undefined });
-    },
-  );
-
-  it("waits for the image if any container's command is missing on the machine", () => {
-    for (const other of [
-      { image: "nginx" },
-      { image: "nginx", args: ["--port=80"] },
-      { image: "nginx", command: ["/app/run"] },
-    ]) {
-      const containers = [{ image: "a", command: ["echo"] }, other];
-      expect(choose(IMAGES_IF_THERE, containers)).toEqual({ handler: undefined });
-    }
+  it("chooses images even if the machine has the command, or another image is host", () => {
+    const echo = { image: "nginx", command: ["echo"] };
+    expect(choose(IMAGES, [echo])).toBeUndefined();
+    expect(choose(IMAGES, [{ ...echo, image: "host" }, echo])).toBeUndefined();
   });
 
   it('runs pods whose image is "host" as processes', () => {
-    expect(choose(IMAGES_IF_THERE, [{ image: "host", command: ["sh"] }])).toEqual({
-      handler: "process",
-    });
-    expect(choose(IMAGES, [{ image: "host:1" }])).toEqual({ handler: "process" });
+    expect(choose(IMAGES, [{ image: "host", command: ["sh"] }, { image: "host:1" }])).toBe(
+      "process",
+    );
   });
 
   it("uses images if a command is missing, even when processes are preferred", () => {
-    expect(choose(PROCESSES, [{ image: "nginx", command: ["sh"] }])).toEqual({});
-    expect(choose(PROCESSES, [{ image: "busybox", args: ["echo", "hello"] }])).toEqual({});
-    expect(choose(PROCESSES, [{ image: "nginx", args: ["--port=80"] }]).handler).toBe("oci");
-    expect(choose(PROCESSES, [{ image: "a", command: ["sh"] }, { image: "nginx" }]).handler).toBe(
-      "oci",
-    );
-    expect(choose(PROCESSES, [{ image: "host" }])).toEqual({});
+    expect(choose(PROCESSES, [{ image: "nginx", command: ["sh"] }])).toBeUndefined();
+    expect(choose(PROCESSES, [{ image: "busybox", args: ["echo", "hello"] }])).toBeUndefined();
+    expect(choose(PROCESSES, [{ image: "nginx", args: ["--port=80"] }])).toBe("oci");
+    expect(choose(PROCESSES, [{ image: "a", command: ["sh"] }, { image: "nginx" }])).toBe("oci");
+    expect(choose(PROCESSES, [{ image: "host" }])).toBeUndefined();
   });
 
   it("follows the pod's runtime class", () => {
-    expect(choose(IMAGES_IF_THERE, [{ image: "nginx", command: ["echo"] }], "process")).toEqual({
-      handler: "process",
-    });
+    expect(choose(IMAGES, [{ image: "nginx", command: ["echo"] }], "process")).toBe("process");
+  });
+});
+
+describe("explainWrongRuntime()", () => {
+  const onlyHost = { ...processes.features, whyOnlyHostImage: "it needs runc" };
+  const explain = (image: string, features: RuntimeFeatures, ofClass?: string) =>
+    explainWrongRuntime(
+      { metadata: {}, spec: { containers: [], runtimeClassName: ofClass } },
+      { name: "c", image },
+      { handler: ofClass ?? "process", features },
+    );
+
+  it("allows a host process only by a choice of the user", () => {
+    expect(explain("host", onlyHost)).toBeUndefined();
+    expect(explain("nginx", processes.features)).toBeUndefined();
+    expect(explain("nginx", onlyHost, "process")).toBeUndefined();
+    expect(explain("nginx", onlyHost)).toMatch(/needs runc.*"host".*--container-runtime=process/);
+    expect(explain("nginx", onlyHost, "gvisor")).toContain("needs runc");
+  });
+
+  it('refuses the image "host" among other images, so that no registry is asked for it', () => {
+    expect(explain("nginx", images.features)).toBeUndefined();
+    expect(explain("host", images.features)).toContain("for all containers of the pod");
   });
 });

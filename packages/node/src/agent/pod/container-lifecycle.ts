@@ -22,6 +22,7 @@ import {
   RuntimeError,
   type RuntimeHandler,
 } from "../runtime/runtime.js";
+import { explainWrongRuntime } from "./choose-runtime-handler.js";
 import { containerConfig } from "./container-config.js";
 import { MIN_GRACE_MS, MIN_STOP_MS, specGracePeriodMs } from "./grace-period.js";
 import { ensureImage } from "./images/ensure-image.js";
@@ -52,6 +53,7 @@ export interface ContainerLifecycleOptions {
     readonly podLimits: ResourceLimits | undefined;
     /** The runtime of this node that runs the pod. */
     readonly handler: RuntimeHandler;
+    readonly handlerName: string | undefined;
   };
   /** Changes the limits that the pod's containers share. */
   readonly limitPod: (limits: ResourceLimits) => Promise<void>;
@@ -107,7 +109,7 @@ export class ContainerLifecycle {
     let containerId: string | undefined;
     try {
       const context = this.#options.context();
-      await this.#checkHostProcesses();
+      await this.#checkHostProcesses(container);
       if (context.podLimits && !podLimitsMatch(context.podLimits, context.pod))
         await this.#raisePodLimits();
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
@@ -214,9 +216,12 @@ export class ContainerLifecycle {
    * Throws `RuntimeError` if the container would run as a host process without permission. This
    * check runs for every container, regardless of how its runtime was chosen.
    */
-  async #checkHostProcesses(): Promise<void> {
-    const { pod, sources, handler } = this.#options.context();
-    if (handler.features.unpacksImages) return;
+  async #checkHostProcesses(container: Container): Promise<void> {
+    const { pod, sources, handler, handlerName } = this.#options.context();
+    const { features } = handler;
+    const wrong = explainWrongRuntime(pod, container, { handler: handlerName, features });
+    if (wrong !== undefined) throw new RuntimeError(HOST_PROCESS_FORBIDDEN, wrong);
+    if (features.unpacksImages) return;
     const verdict = await sources.judgeHostProcesses(pod);
     if (verdict.kind === "allowed") return;
     const isFinal = verdict.kind === "forbidden";

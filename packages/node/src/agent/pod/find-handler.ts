@@ -1,29 +1,19 @@
 /**
  * Finds the runtime for a new pod. Starts from the choice of choose-runtime-handler.ts, then takes
- * into account which images are available and whether host processes are allowed.
+ * into account whether host processes are allowed.
  */
-import { allContainers } from "@sagong/api";
-import { HOST_PROCESS_FORBIDDEN, isHostImage } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import { isProgram } from "../runtime/process/find-program.js";
 import { type ContainerRuntime, RuntimeError } from "../runtime/runtime.js";
 import {
   chooseRuntimeHandler,
-  type HandlerChoice,
+  hasOnlyHostImages,
   imageHandlerOf,
 } from "./choose-runtime-handler.js";
-import { explainUnavailableImage } from "./images/image-obstacle.js";
 import type { NodeContext, PodSources } from "./node-context.js";
-import type { PodEvent } from "./pod-event.js";
 
-export type HandlerSources = Pick<PodSources, "judgeHostProcesses" | "runtimeHandler" | "secret">;
-
-export interface FoundHandler {
-  readonly handler: string | undefined;
-  /** Tells the user about a choice that they may not expect. */
-  readonly warning?: PodEvent;
-}
+export type HandlerSources = Pick<PodSources, "judgeHostProcesses" | "runtimeHandler">;
 
 interface HandlerContext {
   readonly runtime: ContainerRuntime;
@@ -38,34 +28,23 @@ interface HandlerContext {
 export async function findHandler(
   pod: Pod,
   { runtime, node, sources }: HandlerContext & { readonly sources: HandlerSources },
-): Promise<FoundHandler> {
+): Promise<string | undefined> {
   const { runtimeClassName } = pod.spec ?? {};
   const ofClass = runtimeClassName && (await sources.runtimeHandler(runtimeClassName));
-  const { handler, fallback } = chooseHandler(pod, { runtime, node, ofClass });
-  const { images, features } = handlerOf(runtime, handler);
-  const why = fallback && images && (await explainUnavailableImage(pod, { images, sources }));
-  if (!why && features.unpacksImages) return { handler };
+  const handler = chooseHandler(pod, { runtime, node, ofClass });
+  if (ofClass || hasOnlyHostImages(pod)) return handler;
   const imageHandler = imageHandlerOf(runtime);
-  const asksForHost = ofClass || allContainers(pod).some(({ image = "" }) => isHostImage(image));
-  if (!asksForHost && (why || imageHandler !== undefined)) {
-    const verdict = await sources.judgeHostProcesses(pod);
-    if (verdict.kind === "unknown") throw new RuntimeError("SandboxError", verdict.message);
-    if (verdict.kind === "forbidden") {
-      if (!why) return { handler: imageHandler };
-      const message = `${verdict.message}. It waits for its images`;
-      return { handler, warning: { type: "Warning", reason: HOST_PROCESS_FORBIDDEN, message } };
-    }
-  }
-  if (!why) return { handler };
-  const message = `The pod runs as a process of its machine, because its ${why}. To forbid this, start the node with --container-runtime=oci`;
-  return { handler: fallback, warning: { type: "Warning", reason: "ImageNotAvailable", message } };
+  if (!imageHandler || handlerOf(runtime, handler).features.unpacksImages) return handler;
+  const verdict = await sources.judgeHostProcesses(pod);
+  if (verdict.kind === "unknown") throw new RuntimeError("SandboxError", verdict.message);
+  return verdict.kind === "forbidden" ? imageHandler : handler;
 }
 
 /** `ofClass` is the handler of the pod's RuntimeClass, if it has one. */
 export function chooseHandler(
   pod: Pod,
   place: HandlerContext & { readonly ofClass: string | undefined },
-): HandlerChoice {
+): string | undefined {
   const env = Object.entries(place.node.hostEnv).map(([name, value]) => ({ name, value }));
   const isHostProgram = (word: string): boolean =>
     isProgram(word, { config: { env }, workingDir: "/" });

@@ -106,6 +106,7 @@ export class PodWorker {
           sandboxId: this.#sandbox.current?.id ?? "",
           podLimits: this.#sandbox.current?.limits,
           handler: this.#sandbox.handler,
+          handlerName: this.#sandbox.current?.handler,
         }),
         limitPod: (limits) => this.#sandbox.applyLimits(limits),
         signal: this.#closing.signal,

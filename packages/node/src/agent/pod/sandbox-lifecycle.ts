@@ -3,12 +3,15 @@
  * sandbox, and the backoff after a failed start.
  */
 import type { Stored } from "@sagong/api";
+import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import type { ContainerState } from "../runtime/model/container-state.js";
+import type { PodSandbox } from "../runtime/model/pod-sandbox.js";
 import type { ResourceLimits } from "../runtime/model/resource-limits.js";
 import type { RuntimeHandler } from "../runtime/runtime.js";
+import { hasOnlyHostImages } from "./choose-runtime-handler.js";
 import type { PodEventSink } from "./pod-event.js";
 import type { ObservedSandbox } from "./pod-observation.js";
 import type { PodWorkerDependencies, PodWorkerOptions } from "./pod-worker-options.js";
@@ -73,6 +76,8 @@ export class SandboxLifecycle {
     const { metadata, spec } = this.#options.pod();
     const found = sandboxes.find(({ config }) => config.uid === metadata.uid);
     if (!found) return;
+    if (!this.#current && (await this.#hasWaitedForImages(found)))
+      return this.#dependencies.runtime.removePodSandbox(found.id);
     const isShared = spec?.hostNetwork === true;
     const { hostIp, hostIps = [hostIp] } = this.#options.node;
     const { ip, ips } = isShared ? { ip: hostIp, ips: hostIps } : { ips: [found.ip], ...found };
@@ -115,5 +120,14 @@ export class SandboxLifecycle {
 
   async remove(): Promise<void> {
     if (this.#current) await this.#dependencies.runtime.removePodSandbox(this.#current.id);
+  }
+
+  /** Whether the sandbox is unused, and from a time when this node could not run the pod's images. */
+  async #hasWaitedForImages({ id, config }: PodSandbox): Promise<boolean> {
+    const { runtime } = this.#dependencies;
+    const pod = this.#options.pod();
+    if (!runtime.features.unpacksImages || config.runtimeHandler !== PROCESS_HANDLER) return false;
+    if (pod.spec?.runtimeClassName || hasOnlyHostImages(pod)) return false;
+    return !(await runtime.listContainers()).some(({ sandboxId }) => sandboxId === id);
   }
 }

@@ -5,9 +5,8 @@ import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ImageService } from "../runtime/image-service.js";
 import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
-import type { ContainerRuntime, RuntimeFeatures, RuntimeHandler } from "../runtime/runtime.js";
+import type { ContainerRuntime, RuntimeFeatures } from "../runtime/runtime.js";
 import type { HostProcessVerdict } from "./node-context.js";
 import type { PodEvent } from "./pod-event.js";
 import { startPodSandbox } from "./start-pod-sandbox.js";
@@ -69,7 +68,6 @@ async function startSandbox(
       node: NODE,
       sources: {
         runtimeHandler: async () => "",
-        secret: async () => undefined,
         judgeHostProcesses: async () => verdict,
       },
       handlerBefore,
@@ -114,112 +112,29 @@ describe("startPodSandbox() of a pod with hostUsers: false", () => {
   });
 });
 
-describe("startPodSandbox() when images are preferred", () => {
-  const processes: RuntimeHandler = {
-    features: { unpacksImages: false, scheme: "process", securityFields: [] },
-  };
+describe("startPodSandbox() on a node that prefers host processes", () => {
   const pod: Stored<Pod> = {
     metadata: POD.metadata,
     spec: { containers: [{ name: "c", image: "node:1", command: ["/bin/sh"] }] },
   };
-  const missing = "Cannot reach https://registry.example";
-  const images = (here: readonly string[], isRefusal: boolean): ImageService => {
-    const service: Partial<ImageService> = {
-      imageStatus: async (name) =>
-        here.includes(name) ? { id: name, tags: [], digests: [], sizeBytes: 1 } : undefined,
-      findPullObstacle: async () => ({ message: missing, isRefusal }),
-    };
-    return service as ImageService;
-  };
-  const more = (here: readonly string[] = [], isRefusal = false) => ({
-    pod,
-    images: images(here, isRefusal),
-    handlers: new Map([["process", processes]]),
-    fallbackHandler: "process",
-  });
-
-  it("runs the machine's command if the image is not available, and reports it", async () => {
-    const { made, events } = await startSandbox({ hasOwnNames: true }, more());
-    expect(made[0]?.runtimeHandler).toBe("process");
-    expect(events).toEqual([
-      {
-        type: "Warning",
-        reason: "ImageNotAvailable",
-        message: `The pod runs as a process of its machine, because its image "node:1" is not available: ${missing}. To forbid this, start the node with --container-runtime=oci`,
-      },
-    ]);
-  });
-
-  it("chooses images for a Compose service, whichever runtime the node prefers", async () => {
-    const annotations = { "sagong.dev/revision": "1" };
-    const service = { ...pod, metadata: { ...pod.metadata, annotations } };
-    const waiting = await startSandbox({ hasOwnNames: true }, { ...more(), pod: service });
-    expect(waiting).toMatchObject({ made: [{ runtimeHandler: undefined }], events: [] });
-    const oci = { features: { ...processes.features, unpacksImages: true } };
-    const node = { pod: service, handlers: new Map([["oci", oci]]) };
+  const oci = { features: { unpacksImages: true, scheme: "oci", securityFields: [] } };
+  const chosen = async (more: Parameters<typeof startSandbox>[1]) => {
+    const node = { pod, handlers: new Map([["oci", oci]]), ...more };
     const { made } = await startSandbox({ unpacksImages: false }, node);
-    expect(made).toMatchObject([{ runtimeHandler: "oci" }]);
-  });
-
-  it("waits for the image if host processes are forbidden, and reports it", async () => {
-    const verdict = { kind: "forbidden", message: "No" } as const;
-    const { made, events } = await startSandbox({ hasOwnNames: true }, { ...more(), verdict });
-    expect(made[0]?.runtimeHandler).toBeUndefined();
-    expect(events).toEqual([
-      { type: "Warning", reason: "HostProcessForbidden", message: "No. It waits for its images" },
-    ]);
-  });
+    return made.map(({ runtimeHandler }) => runtimeHandler);
+  };
 
   it("chooses no runtime until it knows whether host processes are allowed", async () => {
     const verdict = { kind: "unknown", message: "no answer" } as const;
-    await expect(startSandbox({}, { ...more(), verdict })).rejects.toThrow("no answer");
-    expect((await startSandbox({}, { ...more(["node:1"]), verdict })).made).toHaveLength(1);
+    await expect(chosen({ verdict })).rejects.toThrow("no answer");
   });
 
-  it("uses images if host processes are forbidden, even on a node that prefers host processes", async () => {
-    const oci = { features: { ...processes.features, unpacksImages: true } };
-    const node = { pod, handlers: new Map([["oci", oci]]) };
-    const verdict = { kind: "forbidden", message: "No" } as const;
-    const { made } = await startSandbox({ unpacksImages: false }, { ...node, verdict });
-    expect(made[0]?.runtimeHandler).toBe("oci");
-    expect(
-      (await startSandbox({ unpacksImages: false }, node)).made[0]?.runtimeHandler,
-    ).toBeUndefined();
-  });
-
-  it("waits for the image if its registry denies the pull", async () => {
-    const { made, events } = await startSandbox({ hasOwnNames: true }, more([], true));
-    expect(made[0]?.runtimeHandler).toBeUndefined();
-    expect(events).toEqual([]);
-  });
-
-  it('runs the machine\'s command if only one of the images is "host"', async () => {
-    const containers = [
-      { name: "c", image: "host", command: ["/bin/sh"] },
-      { name: "d", image: "node:1", command: ["/bin/sh"] },
-    ];
-    const mixed = { ...more(["node:1"], true), pod: { ...pod, spec: { containers } } };
-    expect((await startSandbox({ hasOwnNames: true }, mixed)).made[0]?.runtimeHandler).toBe(
-      "process",
-    );
-  });
-
-  it("chooses the image runtime for a local image, even if the image must be pulled again", async () => {
-    const { made } = await startSandbox({ hasOwnNames: true }, more(["node:1"]));
-    expect(made[0]?.runtimeHandler).toBeUndefined();
-    const [container] = pod.spec?.containers ?? [];
-    const containers = [{ ...container, name: "c", imagePullPolicy: "Always" }];
-    const always = { ...more(["node:1"]), pod: { ...pod, spec: { containers } } };
-    expect(
-      (await startSandbox({ hasOwnNames: true }, always)).made[0]?.runtimeHandler,
-    ).toBeUndefined();
+  it("uses images if host processes are forbidden", async () => {
+    expect(await chosen({ verdict: { kind: "forbidden", message: "No" } })).toEqual(["oci"]);
+    expect(await chosen({})).toEqual([undefined]);
   });
 
   it("keeps a pod's runtime when its sandbox is recreated", async () => {
-    const { made } = await startSandbox(
-      { hasOwnNames: true },
-      { ...more(["node:1"]), handlerBefore: "process" },
-    );
-    expect(made[0]?.runtimeHandler).toBe("process");
+    expect(await chosen({ handlerBefore: "oci" })).toEqual(["oci"]);
   });
 });

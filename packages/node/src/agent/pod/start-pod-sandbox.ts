@@ -5,7 +5,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import type { PodSandboxConfig, PortMapping } from "../runtime/model/pod-sandbox.js";
 import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime/runtime.js";
-import { findHandler, type FoundHandler, type HandlerSources } from "./find-handler.js";
+import { hasOnlyHostImages } from "./choose-runtime-handler.js";
+import { findHandler, type HandlerSources } from "./find-handler.js";
 import { machineDns } from "./names/machine-dns.js";
 import { podDns } from "./names/pod-dns.js";
 import type { NodeContext } from "./node-context.js";
@@ -45,9 +46,7 @@ export async function startPodSandbox(
   savePod(podDir, pod); // Saved before anything starts, so that a later agent can end it.
   const dns = podDns(pod, { cluster: node.names, machine: machineDns() });
   const { securityContext, hostPID, hostIPC, shareProcessNamespace } = pod.spec ?? {};
-  const { handler: runtimeHandler, warning }: FoundHandler = place.handlerBefore
-    ? { handler: place.handlerBefore }
-    : await findHandler(pod, { ...place, runtime });
+  const runtimeHandler = place.handlerBefore || (await findHandler(pod, { ...place, runtime }));
   const { features } = handlerOf(runtime, runtimeHandler);
   const hasOwnUsers = wantsUserNamespace(pod, features, runtimeHandler);
   const config = {
@@ -81,9 +80,8 @@ export async function startPodSandbox(
     await runtime.runPodSandbox(config);
   }
   const { unpacksImages, securityFields, hasOwnNames } = features;
-  if (warning) {
-    event(warning);
-  } else if (!unpacksImages) {
+  // A pod that waits for a runtime for its images starts no process.
+  if (!unpacksImages && (features.whyOnlyHostImage === undefined || hasOnlyHostImages(pod))) {
     event({
       type: "Normal",
       reason: "ImageNotUnpacked",

@@ -87,27 +87,3 @@ it("stopForbiddenProcesses() checks a namespace once, and stops its pods when a 
   closing.abort();
   await ended;
 });
-
-it("stopForbiddenProcesses() stops a Compose service with an image, and none of its neighbours", async () => {
-  const { clock, gate } = createGate();
-  const closing = new AbortController();
-  const service = (image: string): Stored<Pod> => ({
-    metadata: { ...pod(image).metadata, annotations: { "sagong.dev/revision": "1" } },
-    spec: { containers: [{ name: "main", image }] },
-  });
-  const stopped: string[] = [];
-  await stopForbiddenProcesses(
-    {
-      clock,
-      logger: silentLogger,
-      pods: async () => [pod("plain"), service("shop"), service("host"), service("last")],
-      judge: (one) => gate.check(one),
-      evict: ({ metadata }) => {
-        stopped.push(metadata.name);
-        if (metadata.name === "last") closing.abort();
-      },
-    },
-    closing.signal,
-  );
-  expect(stopped).toEqual(["shop", "last"]);
-});

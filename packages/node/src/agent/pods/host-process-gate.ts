@@ -1,10 +1,8 @@
 /**
  * Decides whether a pod may run as host processes. The node's flag or the namespace's Pod Security
- * level can forbid this, and a Compose service with an image never may. If the API server does not
- * answer, no new pod is allowed.
+ * level can forbid this. If the API server does not answer, no new pod is allowed.
  */
 import { PODS } from "@sagong/api";
-import { requiresContainer } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -40,8 +38,6 @@ export class HostProcessGate {
 
   /** Does not cache the result, because a namespace can get its label at any moment. Never rejects. */
   async check(pod: Pod): Promise<HostProcessVerdict> {
-    if (requiresContainer(pod))
-      return forbiddenVerdict("a Compose service runs only from its image");
     if (this.#policy === "never")
       return forbiddenVerdict("its node runs with --host-processes=never");
     const { uid = "", namespace } = pod.metadata;

@@ -282,7 +282,7 @@ export class NodePods {
     if (pod.spec?.runtimeClassName) return true;
     const { runtime } = this.#dependencies;
     const { context: node } = this.#options;
-    const { handler } = chooseHandler(pod, { runtime, node, ofClass: undefined });
+    const handler = chooseHandler(pod, { runtime, node, ofClass: undefined });
     return handlerOf(runtime, handler).features.securityFields.includes("sysctls");
   }
 

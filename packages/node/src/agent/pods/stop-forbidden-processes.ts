@@ -3,7 +3,7 @@
  * its label, or under an older or differently configured agent.
  */
 import type { Stored } from "@sagong/api";
-import { HOST_PROCESS_FORBIDDEN, requiresContainer } from "@sagong/api/extensions";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, type Logger, sleep } from "@sagong/base";
 import type { HostProcessVerdict } from "../pod/node-context.js";
@@ -38,7 +38,7 @@ async function checkOnce(
   /** The answer depends only on the parts of the key. */
   const verdicts = new Map<string, HostProcessVerdict>();
   for (const pod of await pods()) {
-    const key = `${pod.metadata.namespace}/${pod.spec?.runtimeClassName ?? ""}/${requiresContainer(pod)}`;
+    const key = `${pod.metadata.namespace}/${pod.spec?.runtimeClassName ?? ""}`;
     const known = verdicts.get(key);
     const verdict = known ?? (await judge(pod));
     if (signal.aborted) return;

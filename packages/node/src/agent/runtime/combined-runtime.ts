@@ -41,18 +41,14 @@ export function handlerOf(runtime: ContainerRuntime, name: string | undefined): 
 }
 
 /** Pods that name no handler use the first choice. */
-export function chooseRuntime(
-  choices: readonly CombinedRuntime[],
-  options: Pick<ContainerRuntime, "fallbackHandler"> = {},
-): ContainerRuntime {
-  return new DispatchingRuntime(choices, options);
+export function chooseRuntime(choices: readonly CombinedRuntime[]): ContainerRuntime {
+  return new DispatchingRuntime(choices);
 }
 
 class DispatchingRuntime implements ContainerRuntime {
   readonly features: RuntimeFeatures;
   readonly images?: ImageService;
   readonly handlers: ReadonlyMap<string, RuntimeHandler>;
-  readonly fallbackHandler: string | undefined;
   readonly #first: ContainerRuntime;
   readonly #choices: readonly CombinedRuntime[];
   readonly #all: readonly ContainerRuntime[];
@@ -61,14 +57,10 @@ class DispatchingRuntime implements ContainerRuntime {
   readonly #owners = new Map<string, ContainerRuntime>();
   readonly findPortHolders?: NonNullable<ContainerRuntime["findPortHolders"]>;
 
-  constructor(
-    choices: readonly CombinedRuntime[],
-    { fallbackHandler }: Pick<ContainerRuntime, "fallbackHandler">,
-  ) {
+  constructor(choices: readonly CombinedRuntime[]) {
     const [first] = choices;
     if (!first)
       throw new RangeError("Cannot choose a runtime: there is none, expected one at least");
-    this.fallbackHandler = fallbackHandler;
     this.#choices = choices;
     this.#first = first.runtime;
     this.#all = choices.map(({ runtime }) => runtime);

@@ -18,14 +18,6 @@ export interface ImageService {
    * RegistryUnavailable.
    */
   pullImage(reference: string, options: PullImageOptions): Promise<PulledImage>;
-  /**
-   * Returns why the image cannot be pulled, without pulling it. Answers within a second if the
-   * registry is unreachable. Returns undefined if the runtime cannot tell in advance.
-   */
-  findPullObstacle?(
-    reference: string,
-    options: Pick<PullImageOptions, "credentials">,
-  ): Promise<PullBlocker | undefined>;
   listImages(): Promise<readonly RuntimeImage[]>;
   /** Removes an image with all of its names. Idempotent. */
   removeImage(id: string): Promise<void>;
@@ -38,12 +30,6 @@ export interface LocalImages {
   openStore(): Promise<ImageStore>;
   /** Unpacks an image of the store, so that containers can start from it at once. */
   unpack(reference: string): Promise<void>;
-}
-
-export interface PullBlocker {
-  readonly message: string;
-  /** True if the registry refuses the image. False if the registry is unreachable. */
-  readonly isRefusal: boolean;
 }
 
 export interface PullImageOptions {

@@ -15,6 +15,7 @@ import { chooseRuntime } from "./combined-runtime.js";
 import type { ProcessUser } from "./model/container-state.js";
 import { openProcessRuntime } from "./process/process-runtime.js";
 import type { HostSecrets } from "./process/view/host-secrets.js";
+import { whyUserNamespaceUnavailable } from "./rootless/entrance.js";
 import type { ContainerRuntime } from "./runtime.js";
 import type { RequestedRuntime } from "./runtime-kind.js";
 
@@ -67,8 +68,9 @@ export async function openNodeRuntime(
   const network = openPodNetwork({ ...options, rootDir }, dependencies);
   const [podNetwork = network, second = network] = shareNetwork(network, hasOci ? 2 : 1);
   const { isNew = false, hostUser, secrets } = options;
+  const whyOnlyHostImage = explainOnlyHostImage(options, obstacle);
   const processes = await openProcessRuntime(
-    { rootDir, podNetwork, isNew, hostUser, secrets },
+    { rootDir, podNetwork, isNew, hostUser, secrets, whyOnlyHostImage },
     dependencies,
   );
   dependencies.logger.info("container runtime chosen", explainRuntimeChoice(options, obstacle));
@@ -98,10 +100,21 @@ export async function openNodeRuntime(
     choices.push({ handler: "cri", runtime: await openCriRuntime(place, dependencies) });
   }
   if (choices.length === 1) return processes;
-  if (options.prefersProcesses) return chooseRuntime(choices);
   // The first runtime takes the pods that name no handler.
-  const fallbackHandler = kind === "auto" ? PROCESS_HANDLER : undefined;
-  return chooseRuntime(choices.toReversed(), { fallbackHandler });
+  return chooseRuntime(options.prefersProcesses ? choices : choices.toReversed());
+}
+
+/** A command that was written for an image runs on the machine only if the user has chosen that. */
+function explainOnlyHostImage(
+  { kind, prefersProcesses }: RequestedRuntime,
+  obstacle: string | undefined,
+): string | undefined {
+  if (kind === "process" || prefersProcesses) return undefined;
+  if (obstacle === undefined)
+    return "the pod has started as processes of the machine. Delete the pod, so that a new one starts from its images";
+  // Root is not what a user lacks for whom `sagong start` could not make a user namespace.
+  const missing = process.getuid?.() === 0 ? undefined : whyUserNamespaceUnavailable();
+  return missing ?? obstacle;
 }
 
 function explainRuntimeChoice(

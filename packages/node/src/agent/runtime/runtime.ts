@@ -31,11 +31,6 @@ export interface RuntimeHandler {
 export interface ContainerRuntime extends RuntimeHandler {
   /** Handlers, keyed by name. Undefined if there is only one. */
   readonly handlers?: ReadonlyMap<string, RuntimeHandler>;
-  /**
-   * Fallback handler for pods whose images are unavailable but whose containers name host programs.
-   * Undefined if such pods must wait for their images.
-   */
-  readonly fallbackHandler?: string | undefined;
   version(): Promise<{ readonly name: string; readonly version: string }>;
 
   /**
@@ -145,6 +140,11 @@ export type PodAdmission = (pod: PodSandboxConfig, ips: readonly string[]) => Pr
 export interface RuntimeFeatures {
   /** If false, `image` is only recorded, and `command` starts a program of the machine. */
   readonly unpacksImages: boolean;
+  /**
+   * Explains why a runtime that unpacks no images runs only the image `host`, and names the cure.
+   * Undefined if the user has chosen processes for all images.
+   */
+  readonly whyOnlyHostImage?: string | undefined;
   /** Prefix of container ids in a pod's status, for example `containerd` in `containerd://…`. */
   readonly scheme: string;
   /**

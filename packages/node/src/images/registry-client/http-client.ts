@@ -103,11 +103,6 @@ export class HttpClient {
     );
   }
 
-  /** Whether the server of this URL has sent a response before. */
-  hasAnswered({ origin }: URL): boolean {
-    return this.#answered.has(origin);
-  }
-
   close(): void {
     for (const agent of Object.values(this.#agents)) agent.destroy();
   }

@@ -96,16 +96,6 @@ export class RegistryClient {
       : undefined;
   }
 
-  /**
-   * Sends another request to check whether the previous response came from a registry. A registry
-   * accepts the new request or asks for credentials. A proxy or firewall that answers in the
-   * registry's place refuses the request.
-   */
-  async isRegistry(): Promise<boolean> {
-    const url = new URL(await this.#findOrigin());
-    return this.#options.http.hasAnswered(url) && (await this.ping()).isRegistry;
-  }
-
   /** Asks for the API's root without credentials. Rejects with `ImageError` if there is no response. */
   async ping(): Promise<PingResult> {
     const { http, signal } = this.#options;

@@ -83,6 +83,8 @@ export interface ProcessRuntimeOptions {
    * instead of root. By default, containers run as the agent's user and see its files.
    */
   readonly secrets?: HostSecrets | undefined;
+  /** See `RuntimeFeatures`. */
+  readonly whyOnlyHostImage?: string | undefined;
 }
 
 /** Interval at which to poll for the exit of processes that are not this agent's children. */
@@ -127,6 +129,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     this.groups = groups;
     this.features = {
       unpacksImages: false,
+      whyOnlyHostImage: options.whyOnlyHostImage,
       scheme: "process",
       securityFields: [
         ...USER_FIELDS,

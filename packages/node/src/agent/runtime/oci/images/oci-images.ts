@@ -8,9 +8,8 @@ import { join } from "node:path";
 import { type Clock, delay, errorText, type Random } from "@sagong/base";
 import { parseImageReference, storedName } from "../../../../images/format/image-reference.js";
 import { hostPlatform } from "../../../../images/format/platform.js";
-import { ImageError, RegistryRefusalError } from "../../../../images/image-error.js";
+import { ImageError } from "../../../../images/image-error.js";
 import type { PullOptions } from "../../../../images/pull/pull-image.js";
-import { RegistryLookup } from "../../../../images/pull/registry-lookup.js";
 import type { RegistrySettings } from "../../../../images/registry-client/registry-settings.js";
 import { ImageStore, type OpenedImage } from "../../../../images/store/image-store.js";
 import type { NamedImage } from "../../../../images/store/name-index.js";
@@ -21,13 +20,12 @@ import type {
   LocalImages,
   PulledImage,
   PullImageOptions,
-  PullBlocker,
   RuntimeImage,
 } from "../../image-service.js";
 import { RuntimeError } from "../../runtime.js";
 import { imageHealthCheck } from "./image-health-check.js";
 import { LayerFolders } from "./layer-folders.js";
-import { pullWithCredentials, tryCredentials } from "./try-credentials.js";
+import { pullWithCredentials } from "./try-credentials.js";
 
 export interface OciImagesOptions {
   readonly storeDir: string;
@@ -71,7 +69,6 @@ export class OciImages implements ImageService {
   };
   readonly #options: OciImagesOptions;
   readonly #dependencies: OciImagesDependencies;
-  readonly #lookup: RegistryLookup;
   readonly #closing = new AbortController();
   /** Image ids by the digest that a name points to. A digest's content never changes. */
   readonly #ids = new Map<string, string>();
@@ -81,7 +78,6 @@ export class OciImages implements ImageService {
     this.#options = options;
     this.pullsDir = join(options.storeDir, "pulls");
     this.#dependencies = dependencies;
-    this.#lookup = new RegistryLookup(dependencies.clock);
   }
 
   /** Stops all running pulls and unpacking. The next pull resumes the work. */
@@ -127,23 +123,6 @@ export class OciImages implements ImageService {
       throw pullError(reference, error);
     }
     throw new RuntimeError("ErrImagePull", `${reference} was removed while it was pulled`);
-  }
-
-  async findPullObstacle(
-    reference: string,
-    { credentials }: Pick<PullImageOptions, "credentials">,
-  ): Promise<PullBlocker | undefined> {
-    const { registries: settings } = this.#options;
-    const { signal } = this.#closing;
-    try {
-      await tryCredentials(reference, credentials, (shown) =>
-        this.#lookup.requireImage(reference, { settings, credentials: shown, signal }),
-      );
-      return undefined;
-    } catch (error) {
-      if (!(error instanceof ImageError)) throw error;
-      return { message: error.message, isRefusal: error instanceof RegistryRefusalError };
-    }
   }
 
   async listImages(): Promise<readonly RuntimeImage[]> {

@@ -35,7 +35,7 @@ export async function pullWithCredentials(
 }
 
 /** Runs `action` with each set of credentials in turn, until the registry accepts one. */
-export async function tryCredentials<T>(
+async function tryCredentials<T>(
   reference: string,
   credentials: readonly RegistryCredentials[],
   action: (shown: readonly DockerConfig[]) => Promise<T>,
