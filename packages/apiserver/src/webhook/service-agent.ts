@@ -5,8 +5,7 @@
  */
 import { Agent, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
-import { connect as connectTls } from "node:tls";
-import { outgoingSettings } from "@sagong/base/real";
+import { outgoingSettings, startTls } from "@sagong/base/real";
 
 export interface ServicePort {
   readonly namespace: string;
@@ -45,7 +44,7 @@ export class ServiceAgent extends Agent {
     });
     this.#connect({ name, namespace, port }, this.#closing.signal).then(
       (socket) => {
-        const secured = connectTls({ socket, ...tls });
+        const secured = startTls(socket, tls);
         // Without this, the connection would remain half open, and the next request on it would never arrive.
         socket.once("end", () => setImmediate(() => secured.destroy()));
         callback?.(null, secured);

@@ -58,4 +58,5 @@ export {
   type Environment,
   parseProxyUrl,
 } from "./outgoing/proxy-choice.js";
+export { startTls } from "./outgoing/start-tls.js";
 export { trustIntermediateCas, trustOptions } from "./trust-options.js";

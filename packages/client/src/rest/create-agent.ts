@@ -2,7 +2,7 @@
 import { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
 import type { Socket } from "node:net";
-import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
 import {
   addressOf,
@@ -12,6 +12,7 @@ import {
   outgoingSettings,
   realClock,
   serverNameOptions,
+  startTls,
   trustOptions,
 } from "@sagong/base/real";
 import { usesTls } from "./choose-context.js";
@@ -40,11 +41,9 @@ export function createAgent(
   }
   const proxy = new URL(proxyUrl);
   agent.createConnection = (options, callback) => {
-    const tls = options as ConnectionOptions; // Node has prepared them for `connectTls()`.
+    const tls = options as ConnectionOptions; // Node has prepared them for `tls.connect()`.
     openProxyTunnel(proxy, addressOf(new URL(server)), { settings: outgoingSettings(), ca, signal })
-      .then((socket) =>
-        callback?.(null, limit(usesTls(server) ? connectTls({ ...tls, socket }) : socket)),
-      )
+      .then((socket) => callback?.(null, limit(usesTls(server) ? startTls(socket, tls) : socket)))
       // The new error has no code, so that a stopped proxy is not reported as a stopped server.
       .catch((cause: unknown) =>
         failConnection(callback, new Error(`proxyconnect: ${errorText(cause)}`, { cause })),

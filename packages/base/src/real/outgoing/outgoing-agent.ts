@@ -4,11 +4,12 @@
  */
 import { Agent, type AgentOptions, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
-import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
 import { CONNECT_OPTIONS } from "./connect-options.js";
 import { openProxyTunnel } from "./open-proxy-tunnel.js";
 import { type OutgoingSettings, outgoingSettings } from "./outgoing-settings.js";
 import { addressOf } from "./proxy-choice.js";
+import { startTls } from "./start-tls.js";
 
 type OnConnection = (error: Error | null, stream: Duplex) => void;
 
@@ -43,8 +44,8 @@ export class OutgoingAgent extends Agent {
       const proxy = settings.proxyFor(url);
       if (!proxy) return super.createConnection(secured, callback);
       openProxyTunnel(proxy, addressOf(url), { settings, msMax: this.#proxyMsMax }).then(
-        // Node has prepared these options for `connectTls()`.
-        (socket) => callback?.(null, connectTls({ ...(secured as ConnectionOptions), socket })),
+        // Node has prepared these options for `tls.connect()`.
+        (socket) => callback?.(null, startTls(socket, secured as ConnectionOptions)),
         (error: Error) => failConnection(callback, error),
       );
     } catch (error) {
