@@ -60,7 +60,17 @@ it.each(
         }),
       ),
     "the proxy of a kubeconfig": () => {
-      const connection = new RestConnection({ server: `https://${HOST}`, caData: ca, proxyUrl });
+      const connection = new RestConnection({
+        server: `https://${HOST}`,
+        objectServer: undefined,
+        namespace: "default",
+        caData: ca,
+        skipTlsVerify: false,
+        certData: undefined,
+        keyData: undefined,
+        token: undefined,
+        proxyUrl,
+      });
       const { signal } = new AbortController();
       return connection
         .json({ method: "GET", path: "/", signal })
