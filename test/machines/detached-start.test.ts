@@ -49,6 +49,33 @@ it("a detached cluster runs until sagong stop, and is not started twice", async 
   expect((await sagong("stop")).stdout).toBe(`No cluster runs in ${folder}/.sagong.\n`);
 });
 
+it("a plain start keeps the encryption of secrets and the ban of host processes", async () => {
+  const secret = Buffer.alloc(32, 7).toString("base64");
+  const providers = [{ aescbc: { keys: [{ name: "one", secret }] } }];
+  const resources = [{ resources: ["secrets"], providers }];
+  const apiVersion = "apiserver.config.k8s.io/v1";
+  const config = { apiVersion, kind: "EncryptionConfiguration", resources };
+  writeFileSync(`${folder}/keys.json`, JSON.stringify(config));
+  const encryption = "--apiserver-arg=encryption-provider-config=keys.json";
+  expect(await sagong(...START, encryption, "--host-processes=never")).toMatchObject({ code: 0 });
+  await sagong("stop");
+
+  expect((await sagong(...START)).stderr).toContain("host-processes, encryption-provider-config");
+  const create = ["create", "secret", "generic", "new", "--from-literal=key=a-clear-marker"];
+  expect(await sagong(...create)).toMatchObject({ code: 0 });
+  expect(readFileSync(`${folder}/.sagong/lock`, "utf8")).toContain('"--host-processes":"never"');
+  expect(await sagong(...START, "--apiserver-arg=anonymous-auth=false")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("stop it first"),
+  });
+  await sagong("stop");
+  const search = (text: string) => run("grep", ["-rqa", text, `${folder}/.sagong/store-1`]);
+  expect([await search("k8s:enc:aescbc"), await search("a-clear-marker")]).toMatchObject([
+    { code: 0 },
+    { code: 1 },
+  ]);
+});
+
 it("a detached start that fails says why, and leaves no process", async () => {
   const dns = 10_053 + PORT_OFFSET;
   const other = createServer().listen(dns, "127.0.0.1");

@@ -18,6 +18,7 @@ import {
   readNodeCount,
 } from "./layout/cluster-record.js";
 import { writeEnvironmentFile } from "./layout/environment-file.js";
+import { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.js";
 import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.js";
 import { hasRun } from "./layout/lost-members.js";
 import type { NetworkRecord } from "./layout/network.js";
@@ -66,7 +67,7 @@ export interface ClusterSettings {
   readonly containers?: "images" | "processes";
   /**
    * `never` forbids running pods as host processes, even with the image `host`. This value requires
-   * `containers: "images"`. Default: `allow`.
+   * `containers: "images"`. Default: the value at the folder's last start, or `allow`.
    */
   readonly hostProcesses?: "allow" | "never";
   /**
@@ -104,7 +105,14 @@ export async function claimLocation(
 ): Promise<ClusterLocation> {
   const unknown = unknownOptionMessage(settings, SETTINGS);
   if (unknown !== undefined) throw new ClusterError(`Cannot start a cluster: ${unknown}`);
-  const { dataDir, containers = "processes", hostProcesses = "allow" } = settings;
+  const dataDir = settings.dataDir === undefined ? undefined : resolve(settings.dataDir);
+  const kept = dataDir === undefined ? {} : readKeptFlags(dataDir);
+  const { containers = "processes", hostProcesses = kept.hostProcesses ?? "allow" } = settings;
+  if (kept.apiserverArg?.length) {
+    throw new ClusterError(
+      `Cannot start the cluster in ${dataDir}: it keeps flags of the API server, which only \`sagong start\` applies`,
+    );
+  }
   if (!HOST_PROCESS_POLICIES.includes(hostProcesses))
     throw new ClusterError(`--host-processes ${hostProcesses}: expected allow or never`);
   if (hostProcesses === "never" && containers !== "images")
@@ -113,7 +121,7 @@ export async function claimLocation(
   if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
   const location = await (dataDir === undefined
     ? temporaryLocation(settings, env)
-    : permanentLocation(resolve(dataDir), settings));
+    : permanentLocation(dataDir, kept, settings));
   if (IS_WINDOWS && settings.nodes === undefined && settings.simulatedNodes === undefined) {
     const message = `Pods become ready here without running; ${PODS_NEED_WSL}. To hide this warning, set simulatedNodes.`;
     process.emitWarning(message, "SagongWarning");
@@ -123,17 +131,18 @@ export async function claimLocation(
 
 async function permanentLocation(
   dataDir: string,
+  kept: KeptFlags,
   {
     members = recordedMembers(dataDir) ?? 1,
     nodes = readNodeCount(dataDir),
     simulatedNodes = recordedSimulatedNodes(dataDir),
     portOffset = 0,
     refillMembers,
-    runtimeConfig,
+    runtimeConfig = kept.runtimeConfig,
     emulatedVersion,
     services = false,
     containers,
-    hostProcesses,
+    hostProcesses = kept.hostProcesses,
   }: ClusterSettings,
 ): Promise<ClusterLocation> {
   const containerRuntime: RequestedRuntime =
@@ -148,16 +157,23 @@ async function permanentLocation(
     refillMembers,
     runtimeConfig,
     emulatedVersion,
+    historyMs: kept.history,
     proxyMode: services ? "userspace" : "none",
     containerRuntime,
   } as const;
   checkClusterOptions(options);
   checkComponentOptions(options);
   const release = await claimDataDir(options);
-  const found = { network: recordedNetwork(dataDir), hasRun: hasRun(dataDir) };
-  const layout = clusterLayout({ ...options, ...found });
-  writeEnvironmentFile(layout);
-  return { layout, leave: async () => release() };
+  try {
+    await writeKeptFlags(dataDir, { ...kept, hostProcesses, runtimeConfig });
+    const found = { network: recordedNetwork(dataDir), hasRun: hasRun(dataDir) };
+    const layout = clusterLayout({ ...options, ...found });
+    writeEnvironmentFile(layout);
+    return { layout, leave: async () => release() };
+  } catch (error) {
+    release();
+    throw error;
+  }
 }
 
 async function temporaryLocation(

@@ -2,7 +2,8 @@
 export { waitUntil } from "./machine/control-plane-admin.js";
 export { FIREWALL_ALLOW, parseAllowedRanges } from "./firewall/allowed-ranges.js";
 export { Firewall, removeFirewall } from "./firewall/firewall.js";
-export { readProtection, updateProtection } from "./firewall/protection.js";
+export { updateProtection } from "./firewall/protection.js";
+export { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.js";
 export { hostOfUrl } from "./layout/machine-layout.js";
 export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";

@@ -128,7 +128,7 @@ async function startCluster(
     `--members=${members}`,
     `--network=${network}`,
     `--port-offset=${portOffset}`,
-    ...(choice.hostProcesses === "never" ? ["--host-processes=never"] : []),
+    ...(choice.hostProcesses ? [`--host-processes=${choice.hostProcesses}`] : []),
     // Nodes that run images without root need processes of their own.
     ...(missingForImages({ isSingle: true }) === undefined ? ["--single"] : []),
   ];

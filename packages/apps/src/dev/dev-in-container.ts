@@ -74,7 +74,7 @@ async function openCluster(
       .filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
     const startArgs = [
       "--single",
-      ...(options.hostProcesses === "never" ? ["--host-processes=never"] : []),
+      ...(options.hostProcesses ? [`--host-processes=${options.hostProcesses}`] : []),
     ];
     return cluster.start({ ...options, members: members ?? 1, portOffset, folders, startArgs });
   };

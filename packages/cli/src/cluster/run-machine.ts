@@ -1,5 +1,6 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
 import { hostname } from "node:os";
+import { isDeepStrictEqual } from "node:util";
 import type { Io } from "@sagong/base/terminal";
 import { requireWireguard } from "@sagong/node";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
@@ -13,6 +14,7 @@ import {
   joinCommands,
   type OpenedMachine,
   type Protection,
+  readKeptFlags,
   readMachineRecord,
   runMachine as startMachine,
   type RunningCluster,
@@ -24,6 +26,7 @@ import { parseApiServerArgs } from "../apiserver/api-server-args.js";
 import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
 import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
+import type { KeepingFlags } from "../daemon/kept-flags.js";
 import type { PublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeToFlags } from "../daemon/runtime-texts.js";
@@ -31,7 +34,7 @@ import { runCluster, type RunContext } from "./run-cluster.js";
 
 /** Flags that `sagong init` and `sagong join --control-plane` share. */
 export interface MachineFlags
-  extends RuntimeFlags, BackupFlags, EndpointFlags, PublicPortsFlags, Protection {
+  extends RuntimeFlags, BackupFlags, EndpointFlags, PublicPortsFlags, Protection, KeepingFlags {
   readonly nodeName?: string;
   readonly single: boolean;
   readonly forceNewCluster: boolean;
@@ -63,9 +66,9 @@ export async function runMachine(
 ): Promise<void> {
   const containerRuntime = runtimeChoice(given);
   try {
-    const protection = await updateProtection(opened.layout.dataDir, given);
+    await updateProtection(opened.layout.dataDir, given.kept);
     const layout = await applyPublicPorts(
-      { ...opened.layout, containerRuntime, protection },
+      { ...opened.layout, containerRuntime, protection: given.kept },
       given.publicPorts,
     );
     const machine = { ...opened, layout };
@@ -85,7 +88,7 @@ export async function runMachine(
     const apiServer = parseApiServerArgs(layout.apiServerArgs, { command, io });
     if (typeof apiServer === "number")
       throw new ClusterError(
-        `Cannot start with the API server flags that are stored in ${layout.dataDir}: ${layout.apiServerArgs.join(" ")}; set other flags with --apiserver-arg`,
+        `Cannot start with the API server flags that are stored in ${layout.dataDir}: ${layout.apiServerArgs.join(" ")}; change one with --apiserver-arg, or remove it with --forget`,
       );
     const flags = runtimeToFlags(containerRuntime);
     await runCluster({ layout, apiServer, start, flags, summary }, context);
@@ -99,11 +102,14 @@ export async function runMachine(
  * Returns false if the machine has to be started.
  */
 export function saveChangedApiServerFlags(
-  { dataDir, address, apiServerArgs }: FirstMachineOptions,
+  { dataDir, address }: FirstMachineOptions,
+  { kept: { apiserverArg, ...others }, hasApiServerFlags }: KeepingFlags,
   io: Pick<Io, "out">,
 ): boolean {
-  if (!apiServerArgs || address !== undefined || !saveApiServerArgs(dataDir, apiServerArgs))
+  const { apiserverArg: _, ...earlier } = readKeptFlags(dataDir);
+  if (!hasApiServerFlags || address !== undefined || !isDeepStrictEqual(others, earlier))
     return false;
+  if (!saveApiServerArgs(dataDir, apiserverArg ?? [])) return false;
   io.out(
     "The API server's flags are stored. To use them now, set them on the other machines, too, and type `sagong upgrade`: it restarts one machine's components after another, and no pods.\n",
   );

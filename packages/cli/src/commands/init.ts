@@ -24,6 +24,7 @@ import {
 import { createProgram, parseIpAddress, parseArguments } from "../command-line.js";
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
+import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.js";
 import { addProtectionFlags } from "../daemon/protection-flags.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
@@ -81,7 +82,9 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     .addOption(skipTokenPrintOption())
     .addOption(serviceOption())
     .addHelpText("after", EXAMPLES);
-  const exit = parseArguments(program, args);
+  const exit =
+    parseArguments(addForgetFlag(program), args) ??
+    applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io);
   if (exit !== undefined) return exit;
   const flags = program.opts<Flags>();
   const settings = parseApiServerArgs(flags.apiserverArg ?? [], { command: "init", io });
@@ -96,7 +99,7 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     if (flags.service)
       return io.out(await installService({ words: ["init", ...args], dataDir }, io));
     const options = machineOptions(dataDir, flags.advertiseAddress, flags);
-    if (saveChangedApiServerFlags(options, io)) return;
+    if (saveChangedApiServerFlags(options, flags, io)) return;
     const dependencies = { clock, signal: io.signal, say: progress.say };
     const machine = await (flags.restoreFrom === undefined
       ? openMachine(options, dependencies)

@@ -44,7 +44,7 @@ export async function joinControlPlane(
   return runForegroundCommand({ command: "join", dataDir, start }, io, async () => {
     checkMachine(flags);
     const options = machineOptions(dataDir, flags.address, flags);
-    if (saveChangedApiServerFlags(options, io)) return;
+    if (saveChangedApiServerFlags(options, flags, io)) return;
     const machine = await joinOrResume(options, { ...flags, endpoint }, context);
     await runMachine(machine, flags, { ...context, startedMs });
   });

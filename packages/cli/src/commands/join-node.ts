@@ -47,10 +47,11 @@ import {
   waitForRelease,
 } from "@sagong/orchestrator/parts";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
+import type { KeepingFlags } from "../daemon/kept-flags.js";
 import type { RunningDaemon, DaemonDependencies } from "../daemon/run-daemon.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 
-export interface NodeFlags extends RuntimeFlags, Protection {
+export interface NodeFlags extends RuntimeFlags, Protection, KeepingFlags {
   readonly token?: string;
   readonly discoveryTokenCaCertHash?: readonly string[];
   readonly nodeName?: string;
@@ -161,10 +162,10 @@ async function startNode(
   );
   parts.push(tasks);
   try {
-    const { firewall, firewallAllow, encrypt } = await updateProtection(dataDir, flags);
-    if (firewall) {
+    await updateProtection(dataDir, flags.kept);
+    if (flags.firewall) {
       const ports = { tcpPorts: [flags.port, flags.port - 1, PROXY_HEALTH_PORT], udpPorts: [] };
-      const peers = { allowed: firewallAllow ?? [], firstPeers: servers.map(hostOfUrl) };
+      const peers = { allowed: flags.firewallAllow ?? [], firstPeers: servers.map(hostOfUrl) };
       const options = { ...settings, ...ports, ...peers, dataDir, nodeName };
       parts.push(await Firewall.start(options, { ...around, client }));
     }
@@ -184,7 +185,7 @@ async function startNode(
         { ...around, client },
       ),
     );
-    const agent = await startAgent(node, { ...flags, encrypt }, { around, io, client });
+    const agent = await startAgent(node, flags, { around, io, client });
     parts.push(agent);
     const end = startCertificateRenewal(dataDir, node, { ...around, agent, client });
     parts.push({ close: end });

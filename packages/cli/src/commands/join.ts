@@ -31,6 +31,7 @@ import {
 } from "../command-line.js";
 import { addBackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
+import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.js";
 import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
 import { addProtectionFlags } from "../daemon/protection-flags.js";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
@@ -50,8 +51,9 @@ interface Flags extends NodeFlags, ControlPlaneFlags {
 const NODE_FOLDER = "./.sagong-node";
 
 export async function joinCommand(args: readonly string[], io: Io): Promise<number> {
-  const program = declareFlags(io);
-  const exit = parseArguments(program, args);
+  const program = addForgetFlag(declareFlags(io));
+  const exit =
+    parseArguments(program, args) ?? applyKeptFlags(program, folderOf(program.opts()), io);
   if (exit !== undefined) return exit;
   const flags = withTokenFromFile(program.opts<Flags>(), io);
   if (!flags) return EXIT_USAGE;
@@ -72,7 +74,7 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
     );
     return EXIT_USAGE;
   }
-  if (flags.service) return joinAsService(args, server, { ...flags, controlPlane: isMachine }, io);
+  if (flags.service) return joinAsService(args, server, flags, io);
   if (isMachine) return joinControlPlane(server, flags, io);
   const [flag] = CONTROL_PLANE_FLAGS.filter(
     (name) => program.getOptionValueSource(camelCase(name)) === "cli",
@@ -84,7 +86,7 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
     );
     return EXIT_USAGE;
   }
-  const dataDir = resolve(flags.dataDir ?? NODE_FOLDER);
+  const dataDir = folderOf(flags);
   const code = await runDaemon(
     {
       name: "join",
@@ -173,8 +175,7 @@ function withTokenFromFile(flags: Flags, io: Io): Flags | undefined {
   try {
     return { ...flags, token: readFileSync(flags.tokenFile, "utf8").trim() };
   } catch (error) {
-    const folder = flags.dataDir ?? (flags.controlPlane ? CLUSTER_FOLDER : NODE_FOLDER);
-    if (hasCode(error, "ENOENT") && isMachineFolder(resolve(folder))) return flags;
+    if (hasCode(error, "ENOENT") && isMachineFolder(folderOf(flags))) return flags;
     printError(io, `sagong join: --token-file: expected a file with a token: ${errorText(error)}`);
     return undefined;
   }
@@ -201,12 +202,12 @@ function camelCase(flag: string): string {
 function joinAsService(
   args: readonly string[],
   server: string | undefined,
-  { cniBinDir: binDirs, controlPlane, dataDir: folder }: Flags,
+  flags: Flags,
   io: Io,
 ): Promise<number> {
-  const dataDir = resolve(folder ?? (controlPlane ? CLUSTER_FOLDER : NODE_FOLDER));
+  const dataDir = folderOf(flags);
   return runForegroundCommand({ command: "join", dataDir }, io, async () => {
-    requirePodNetworks({ binDirs });
+    requirePodNetworks({ binDirs: flags.cniBinDir });
     // systemd would endlessly restart a command that cannot succeed.
     if (server === undefined && !isMachineFolder(dataDir))
       throw new ClusterError(
@@ -214,6 +215,11 @@ function joinAsService(
       );
     io.out(await installService({ words: ["join", ...args], dataDir }, io));
   });
+}
+
+function folderOf(flags: Flags): string {
+  const isMachine = flags.controlPlane || isControlPlane(flags);
+  return resolve(flags.dataDir ?? (isMachine ? CLUSTER_FOLDER : NODE_FOLDER));
 }
 
 /**

@@ -40,6 +40,7 @@ import {
   startDetached,
   waitForExistingCluster,
   waitForRelease,
+  writeKeptFlags,
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
@@ -59,6 +60,12 @@ import {
 } from "../command-line.js";
 import type { OnDemandConsole } from "../console/on-demand-console.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
+import {
+  addForgetFlag,
+  applyKeptFlags,
+  isKeptFlag,
+  type KeepingFlags,
+} from "../daemon/kept-flags.js";
 import { addPublicPortsFlags, type PublicPortsFlags } from "../daemon/public-ports-flag.js";
 import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import {
@@ -84,6 +91,7 @@ interface Flags
       | "containerRuntime"
     >,
     ContainerFlags,
+    KeepingFlags,
     PublicPortsFlags,
     RuntimeFlags,
     SimulatedNodesFlags {
@@ -127,7 +135,9 @@ const ADDRESS_NEEDS_POD_NETWORK =
 
 export async function startCommand(args: readonly string[], io: Io): Promise<number> {
   const program = declareFlags(io);
-  const exit = parseArguments(program, args);
+  const exit =
+    parseArguments(program, args) ??
+    applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io);
   if (exit !== undefined) return exit;
   const { experimentalTransport: transport, ...rest } = program.opts<Flags>();
   const apiServerArgs = rest.apiserverArg ?? [];
@@ -204,7 +214,10 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     const outerAddress = kind === "pods" ? hostAddressForPods(options, progress) : undefined;
     if (detach && isRunning(dataDir)) {
       const given = clusterFlags(program, true);
-      return waitForExistingCluster({ dataDir, given }, context);
+      const required = Object.fromEntries(
+        Object.entries(given).filter(([flag]) => isKeptFlag(program, flag)),
+      );
+      return waitForExistingCluster({ dataDir, given, required }, context);
     }
     const leaving = findStoppingProcess(dataDir);
     if (leaving !== undefined) {
@@ -220,6 +233,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     let console: OnDemandConsole | undefined;
     let releaseAddresses: (() => void) | undefined;
     try {
+      await writeKeptFlags(dataDir, rest.kept);
       releaseAddresses = await claimAddresses(dataDir, portOffset);
       const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
@@ -332,7 +346,7 @@ function declareFlags(io: Io): Program {
     .addOption(historyOption())
     .addOption(transportOption())
     .addHelpText("after", EXAMPLES);
-  return addSimulatedNodesFlags(program);
+  return addForgetFlag(addSimulatedNodesFlags(program));
 }
 
 /**

@@ -16,7 +16,7 @@ import {
   listOwnEntries,
   POD_SHUTDOWN_MS,
   readMachineRecord,
-  readProtection,
+  readKeptFlags,
   readRecord,
   removeFirewall,
   removeOwnFiles,
@@ -82,7 +82,7 @@ export async function uninstallCommand(
     if (isInUse(dataDir))
       throw new ClusterError(`Cannot remove ${dataDir}: it is in use; stop it with Ctrl-C first`);
     await removeLeftovers(dataDir, io);
-    if (readProtection(dataDir).firewall) await removeFirewall();
+    if (readKeptFlags(dataDir).firewall) await removeFirewall();
     const kind = readMachineRecord(dataDir) ? "machine" : "node";
     for (const name of listOwnEntries(dataDir, kind)) await unmountBelow(join(dataDir, name));
     const kept = removeOwnFiles(dataDir, kind);

@@ -5,7 +5,7 @@ import { Option } from "commander";
 export function hostProcessesOption(): Option {
   return new Option(
     "--host-processes <policy>",
-    "whether pods may run as processes of this machine, as with the image host; namespaces that enforce Pod Security baseline or restricted never may; give it at each start",
+    "whether pods may run as processes of this machine, as with the image host; namespaces that enforce Pod Security baseline or restricted never may",
   )
     .choices(HOST_PROCESS_POLICIES)
     .default("allow");

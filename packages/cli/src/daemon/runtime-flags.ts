@@ -69,12 +69,15 @@ export function runtimeChoice({
   return { ...runtime, registries: registrySettings({ mirror, insecureRegistry }) };
 }
 
+/** Returns the error if no pod could run with these flags. */
+export function findRuntimeConflict(flags: RuntimeFlags): string | undefined {
+  if (flags.containerRuntime !== "process" || flags.hostProcesses !== "never") return undefined;
+  return "--host-processes never: expected --container-runtime auto, oci or cri, because no pod could run with process";
+}
+
 function checkConflictingFlags(program: Command): void {
-  const { containerRuntime, hostProcesses } = program.opts<RuntimeFlags>();
-  if (containerRuntime !== "process" || hostProcesses !== "never") return;
-  program.error(
-    "error: --host-processes never: expected --container-runtime auto, oci or cri, because no pod could run with process",
-  );
+  const conflict = findRuntimeConflict(program.opts());
+  if (conflict !== undefined) program.error(`error: ${conflict}`);
 }
 
 function parseSocketUrl(text: string): string {

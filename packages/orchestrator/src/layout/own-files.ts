@@ -24,14 +24,16 @@ export type FolderKind = "cluster" | "machine" | "node";
 
 const RECORDS = /^(?:cluster|container|membership)\.json$/;
 const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record|\.start)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
-const OF_FIREWALL = String.raw`(?:protection|peers)\.json(?:\.part)?`;
+const OF_PROTECTION = String.raw`(?:protection|peers)\.json(?:\.part)?`;
 const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
-  cluster: fileNamePattern(String.raw`${OF_CLUSTER}|container\.json|node-\d+|dev-projects`),
+  cluster: fileNamePattern(
+    String.raw`${OF_CLUSTER}|${OF_PROTECTION}|container\.json|node-\d+|dev-projects`,
+  ),
   machine: fileNamePattern(
-    String.raw`${OF_CLUSTER}|${OF_FIREWALL}|node|backups|metrics\.prom|servers\.json|snapshot\.db`,
+    String.raw`${OF_CLUSTER}|${OF_PROTECTION}|node|backups|metrics\.prom|servers\.json|snapshot\.db`,
   ),
   node: fileNamePattern(
-    String.raw`${OF_FIREWALL}|(?:membership|servers|stopped-containers|routes|devices|csi-volumes)\.json|lock(?:\.\d+)?|kubeconfig|serving\.(?:crt|key)|` +
+    String.raw`${OF_PROTECTION}|(?:membership|servers|stopped-containers|routes|devices|csi-volumes)\.json|lock(?:\.\d+)?|kubeconfig|serving\.(?:crt|key)|` +
       "cni|runtime|pods|logs|images|volumes|plugins|plugins_registry|device-plugins|pod-check",
   ),
 };

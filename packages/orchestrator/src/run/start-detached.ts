@@ -39,6 +39,13 @@ export interface BackgroundCluster {
   readonly release: () => void;
 }
 
+export interface ExistingCluster {
+  readonly dataDir: string;
+  readonly given: ClusterFlags;
+  /** The given flags that are protections. The wait fails if the cluster lacks one. */
+  readonly required: ClusterFlags;
+}
+
 const LOG_POLL_MS = 200;
 /** Above this size, the output of earlier runs is dropped. */
 const KEPT_BYTES_MAX = 1024 * 1024;
@@ -53,7 +60,7 @@ export function isRunning(dataDir: string): boolean {
  * with which version and flags.
  */
 export async function waitForExistingCluster(
-  { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
+  { dataDir, given, required }: ExistingCluster,
   { io, clock, progress }: CommandContext,
 ): Promise<void> {
   const { pid, version } = await waitForClusterReady(dataDir, { clock, signal: io.signal });
@@ -62,6 +69,8 @@ export async function waitForExistingCluster(
       `The cluster runs ${version ?? "an earlier version"}. To use ${SAGONG_VERSION}, stop it first with \`sagong stop\`.`,
     );
   }
+  const missing = ignoredFlagsWarning(dataDir, required);
+  if (missing !== undefined) throw new ClusterError(missing);
   const ignored = ignoredFlagsWarning(dataDir, given);
   if (ignored !== undefined) progress.say(ignored);
   io.out(`The cluster in ${dataDir} already runs (process ${pid}).\n${usageHint(dataDir, io)}`);

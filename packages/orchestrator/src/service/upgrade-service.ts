@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { delay } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
-import { readProtection } from "../firewall/protection.js";
 import { clusterProcess } from "../layout/data-dir-lock.js";
+import { readKeptFlags } from "../layout/kept-flags.js";
 import { ClusterError, type Protection } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
 import { runWithLongTimeout, serviceFolder, UNIT_DIR } from "./install-service.js";
@@ -39,7 +39,7 @@ export async function upgradeService(
   }
   await keepPodsDuring(() => systemctl("restart", SERVICE), await readMainPid(), clock);
   await waitUntilReady(dataDir, dependencies);
-  const actual = readProtection(dataDir);
+  const actual = readKeptFlags(dataDir);
   for (const flag of ["firewall", "encrypt"] as const) {
     if (protection[flag] && !actual[flag])
       throw new ClusterError(

@@ -113,7 +113,17 @@ export function upCommand(
         timeoutMs: flags.timeout,
         isStrict: flags.wait || flags.test !== undefined,
       };
-      const options = { ...flags, dataDir, request, shown: flags.logs, isDetached: isDetached() };
+      // Without the flag, the cluster keeps its policy.
+      const isGiven = program.getOptionValueSource("hostProcesses") === "cli";
+      const hostProcesses = isGiven ? flags.hostProcesses : undefined;
+      const options = {
+        ...flags,
+        hostProcesses,
+        dataDir,
+        request,
+        shown: flags.logs,
+        isDetached: isDetached(),
+      };
       return (await import("@sagong/apps/dev")).runProject(options, context);
     },
     // In the foreground, Ctrl-C is the normal end.
