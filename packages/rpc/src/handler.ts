@@ -36,8 +36,11 @@ export interface ServerCall {
 }
 
 export interface CallConnection {
-  /** Stops reading the connection until the returned function is called. Call that function once. */
-  pause(): () => void;
+  /**
+   * Makes the client wait with its large unary requests until the returned function is called. Call
+   * that function once. Small requests, streams and cancellations still arrive.
+   */
+  holdLargeRequests(): () => void;
 }
 
 export interface PeerIdentity {

@@ -57,8 +57,8 @@ export class Flow implements Owner {
   writes = 0;
   /** The last group of gets that waits for a turn (turns.ts). */
   waitingGroup: (() => void)[] | undefined;
-  /** Set while the flow's connection is paused. */
-  resumeConnection: (() => void) | undefined;
+  /** Set while the flow holds back the large requests of its connection. */
+  endHold: (() => void) | undefined;
 }
 
 export class Connection {

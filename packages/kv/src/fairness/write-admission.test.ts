@@ -185,14 +185,14 @@ describe("WriteAdmission", () => {
     expect(log.proposed).toHaveLength(3);
   });
 
-  it("pauses a connection whose writes queue up, until they have drained", () => {
+  it("holds the large requests of a connection whose writes queue up, until they have drained", () => {
     const log = new Log({ mibPerSecond: 100 });
     let pauses = 0;
     const pause = (): (() => void) => {
       pauses++;
       return () => void pauses--;
     };
-    const caller = { peer: "a:1", connection: { pause } };
+    const caller = { peer: "a:1", connection: { holdLargeRequests: pause } };
     const paused = Array.from({ length: 80 }, () => {
       void log.write(caller, MIB);
       return pauses;

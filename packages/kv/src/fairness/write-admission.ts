@@ -6,6 +6,7 @@
  * A2 the only write of a flow passes a full window if it is small.
  * A3 a write that has waited is not proposed after its caller has left.
  * A4 a lost write leaves the window when a later one ends, or when a new leader is known.
+ * A5 a backlog never stops the reading of a connection, which also carries renewals and cancellations.
  */
 import { type Clock, type Consumer, Deferred } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
@@ -25,8 +26,8 @@ interface WriteAdmissionParts {
 
 /** Maximum number of a client's writes that have passed a full window. More connections gain nothing. */
 const PASSING_MAX = 16;
-/** A connection is not read while its client has this share of the backlog at which requests are refused. */
-const PAUSING_SHARE = 1 / 2;
+/** Large requests wait at the client while it has this share of the backlog at which requests are refused. */
+const HOLDING_SHARE = 1 / 2;
 
 class Write<T> extends Deferred<T> implements Consumer<T> {
   readonly ticket: Ticket;
@@ -144,8 +145,8 @@ export class WriteAdmission {
     ticket.flow.writes++;
     write.sinceMs = this.#parts.clock.monotonicMs();
     this.#queue.push(ticket.path, write);
-    if (!ticket.isBacklogAbove(PAUSING_SHARE)) return;
-    ticket.flow.resumeConnection ??= ticket.caller?.connection?.pause();
+    if (!ticket.isBacklogAbove(HOLDING_SHARE)) return;
+    ticket.flow.endHold ??= ticket.caller?.connection?.holdLargeRequests();
   }
 
   #admitWaiting(): void {
@@ -169,9 +170,9 @@ export class WriteAdmission {
     } catch (error) {
       write.reject(error);
     }
-    if (!ticket.isBacklogAbove(PAUSING_SHARE)) {
-      flow.resumeConnection?.();
-      flow.resumeConnection = undefined;
+    if (!ticket.isBacklogAbove(HOLDING_SHARE)) {
+      flow.endHold?.();
+      flow.endHold = undefined;
     }
     return cost;
   };

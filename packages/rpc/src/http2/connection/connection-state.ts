@@ -263,7 +263,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     this.#finish(ErrorCode.noError, "shut down");
   }
 
-  protected get connectionWindow(): number {
+  get connectionWindow(): number {
     return this.limits.connectionWindow + this.window.addedBytes;
   }
 

@@ -81,6 +81,24 @@ export class ServerConnection extends Connection<ServerState> {
     if (!this.isClosed) this.state.expectBulk();
   }
 
+  /** The size of the connection's receive window. */
+  get windowBytes(): number {
+    return this.state.connectionWindow;
+  }
+
+  /** While the windows are narrow, the client can send only the first bytes of each request. */
+  setNarrowWindows(isNarrow: boolean): void {
+    this.state.setNarrow(isNarrow);
+  }
+
+  /** While the windows are narrow, this stream gets the initial window and `extraBytes`. Call it once. */
+  keepFlowing(streamId: number, extraBytes = 0): void {
+    const stream = this.state.streams.get(streamId);
+    if (stream === undefined) return;
+    stream.owedBytes = this.state.limits.streamWindow + extraBytes;
+    this.state.payIfNarrow(stream);
+  }
+
   /** Reads the client's connection preface (RFC 9113 §3.4). */
   protected readPreface(bytes: Uint8Array): Uint8Array {
     if (this.#prefaceLength === PREFACE.length) return bytes;

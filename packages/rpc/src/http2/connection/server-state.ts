@@ -14,12 +14,15 @@ const TOO_LARGE: readonly HeaderField[] = [{ name: ":status", value: "431" }];
 /** The answer to this PING shows that the client has seen our first GOAWAY (§6.8). */
 const SHUTDOWN_PING: Uint8Array = encodeUtf8("shutdown");
 const NO_BYTES: Uint8Array = new Uint8Array(0);
+/** A stream's window while large requests must wait. All streams together can then send 40 MB. */
+const NARROW_WINDOW = 2 * 1024;
 
 export class ServerState extends ConnectionState<ServerEvent> {
   readonly #checks = new WeakMap<readonly HeaderField[], MessageCheck>();
   /** The highest stream that the client has opened, and the highest stream that was not ignored. */
   #lastPeerStreamId = 0;
   #lastServedStreamId = 0;
+  #isNarrow = false;
 
   get lastPeerStreamId(): number {
     return this.#lastServedStreamId;
@@ -102,7 +105,27 @@ export class ServerState extends ConnectionState<ServerEvent> {
     this.streamWindow = value;
     // Beside a stream that holds half of the window, the others could never fill a large step.
     this.window.stepBytes = this.limits.streamWindow / 2;
+    if (!this.#isNarrow) this.writer.settings([{ id: SettingId.initialWindowSize, value }]);
+  }
+
+  /**
+   * Narrows or restores the windows of all streams, also of future ones (§6.9.2). A narrow window is
+   * smaller than the step in which consumed bytes are returned, so a request stops when it has
+   * filled it. Our own accounts keep the wide windows, because data may be on its way.
+   */
+  setNarrow(isNarrow: boolean): void {
+    if (this.isClosed) return;
+    this.#isNarrow = isNarrow;
+    const value = isNarrow ? NARROW_WINDOW : this.streamWindow;
     this.writer.settings([{ id: SettingId.initialWindowSize, value }]);
+    for (const stream of this.streams.values()) this.payIfNarrow(stream);
+  }
+
+  payIfNarrow(stream: Stream): void {
+    if (!this.#isNarrow || stream.owedBytes === 0 || stream.isRemoteEnded) return;
+    stream.receiveWindow.grow(stream.owedBytes);
+    this.writer.windowUpdate(stream.id, stream.owedBytes);
+    stream.owedBytes = 0;
   }
 
   /** Returns 0: `followLink` has enlarged all windows. */

@@ -39,6 +39,8 @@ export class Stream {
   readonly receiveWindow: ReceiveWindow;
   /** Bytes of the stream's window that count against the `WindowBudget`. */
   budgetBytes = 0;
+  /** Bytes that a server adds to the stream's window when it narrows all windows. */
+  owedBytes = 0;
   /** Bytes that were delivered and not yet consumed. */
   unconsumedBytes = 0;
   /** Bytes still expected according to content-length. Undefined without that field. */

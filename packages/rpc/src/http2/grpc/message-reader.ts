@@ -45,6 +45,11 @@ export class MessageReader {
     return this.#heldBytes > 0;
   }
 
+  /** The whole size of an incomplete message. 0 if there is none, or its prefix is incomplete. */
+  get announcedBytes(): number {
+    return this.#wanted - PREFIX_BYTES;
+  }
+
   /** Number of bytes of an incomplete message. */
   get heldBytes(): number {
     return this.#heldBytes;

@@ -1,13 +1,14 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { encodeUtf8 } from "@sagong/base";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../gen/health.js";
 import { createGrpcJsChannel } from "../../grpc-js/channel.js";
-import { implement } from "../../handler.js";
+import { implement, type ServerCall } from "../../handler.js";
 import { EncodedMessage } from "../../message/encoded-message.js";
 import type { MethodDescriptor } from "../../message/method.js";
 import { StatusCode } from "../../status.js";
+import { EchoService, echoService } from "../../testing/echo-service.js";
 import { createHttp2Channel } from "../client/http2-channel.js";
 import { DEFAULT_LIMITS } from "../connection/limits.js";
 import { prefixMessage } from "../grpc/message-writer.js";
@@ -238,5 +239,65 @@ describe("createHttp2Server()", () => {
     expect(status).toBe(1_000_000);
     session.destroy();
     await server.close(10);
+  });
+});
+
+describe.each([
+  { client: "our client", open: createHttp2Channel },
+  { client: "grpc-js", open: createGrpcJsChannel },
+])("large requests of $client", ({ open }) => {
+  const { check } = HealthService.methods;
+  const ofSize = (bytes: number) => HealthCheckRequest.create({ service: "x".repeat(bytes) });
+
+  async function serve(onCheck: (service: string, call: ServerCall) => void) {
+    const health = implement(HealthService, {
+      check: ({ service }, call) => {
+        onCheck(service, call);
+        return { status: 1 };
+      },
+    });
+    const seen = { aborted: false, produced: 0, read: 0, calls: 0, ended: 0, metadata: {} };
+    const server = createHttp2Server({ services: [health, echoService(seen, Promise.resolve())] });
+    const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
+    const channel = open({ endpoint: `http://127.0.0.1:${port}` });
+    onTestFinished(async () => {
+      await channel.close();
+      await server.close(10);
+    });
+    return { channel, seen };
+  }
+
+  it("all arrive, although together they exceed the memory for incomplete requests", async () => {
+    let count = 0;
+    const { channel } = await serve(() => count++);
+    const large = ofSize(1_000_000);
+    await Promise.all(Array.from({ length: 150 }, () => channel.unary(check, large)));
+    expect(count).toBe(150);
+  });
+
+  it("wait during a hold, while small requests, streams and cancellations arrive", async () => {
+    const sizes: number[] = [];
+    let endHold: (() => void) | undefined;
+    const { channel, seen } = await serve((service, call) => {
+      endHold ??= call.connection?.holdLargeRequests();
+      sizes.push(service.length);
+    });
+    const older = channel.duplex(EchoService.methods.duplex);
+    await older.send(ofSize(100_000));
+    await channel.unary(check, ofSize(1));
+    const held = [10_000, 1_000_000].map((bytes) => channel.unary(check, ofSize(bytes)));
+
+    await channel.unary(check, ofSize(2));
+    for (const stream of [older, channel.duplex(EchoService.methods.duplex)]) {
+      await stream.send(ofSize(1_000_000));
+      for await (const { status } of stream.responses) if (status === 1_000_000) break;
+      stream.cancel();
+    }
+    await expect.poll(() => seen.ended).toBe(2);
+    expect(sizes).toEqual([1, 2]);
+
+    endHold?.();
+    await Promise.all(held);
+    expect(sizes).toEqual([1, 2, 10_000, 1_000_000]);
   });
 });

@@ -26,6 +26,7 @@ import {
   trailersOnly,
 } from "./response-fields.js";
 import type { HeaderField } from "../hpack/header-field.js";
+import type { LargeRequests } from "./large-requests.js";
 import type { ReceiveBudget } from "./receive-budget.js";
 import type { StreamHost, StreamHandler } from "./stream-user.js";
 
@@ -38,6 +39,7 @@ export interface CallHost extends StreamHost, CallConnection {
   readonly requestBytesMax: number;
   readonly deadlines: DeadlineTimer;
   readonly budget: ReceiveBudget;
+  readonly largeRequests: LargeRequests;
   /** Whether responses are compressed for clients that support it. */
   readonly compresses: boolean;
   /** See `ServerCall`. */
@@ -73,6 +75,8 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   #reader: MessageReader | undefined;
   /** Bytes taken from the budget for the reader's incomplete message. */
   #takenBytes = 0;
+  /** Whether `largeRequests` counts the call. */
+  #isArriving = false;
 
   constructor(host: CallHost, streamId: number, request: CallRequest) {
     super();
@@ -150,6 +154,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
       this.host.budget.take(heldBytes - this.#takenBytes);
       this.#takenBytes = heldBytes;
     }
+    if (this.request.method.kind === "unary") this.#setArriving(this.#reader.announcedBytes);
     return messages;
   }
 
@@ -223,6 +228,13 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     if (timeoutMs !== undefined && !this.#isOver) this.host.deadlines.add(this, timeoutMs);
   }
 
+  #setArriving(announcedBytes: number): void {
+    if (announcedBytes > 0 === this.#isArriving) return;
+    this.#isArriving = !this.#isArriving;
+    if (this.#isArriving) this.host.largeRequests.add(this.streamId, announcedBytes);
+    else this.host.largeRequests.delete(this.streamId);
+  }
+
   #isCompressing(): boolean {
     return this.host.compresses && this.request.head.acceptsGzip;
   }
@@ -260,6 +272,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     this.#isOver = true;
     this.host.deadlines.remove(this);
     if (this.#takenBytes > 0) this.host.budget.take(-this.#takenBytes);
+    this.#setArriving(0);
     this.#reader = undefined;
     this.host.ended(this.streamId);
   }

@@ -27,6 +27,7 @@ import { ErrorCode } from "../frames/error-code.js";
 import type { NonGrpcRequest } from "./request-head.js";
 import { trailersOnly } from "./response-fields.js";
 import { HttpStream } from "./http-stream.js";
+import { LargeRequests } from "./large-requests.js";
 import type { CallHost } from "./server-call.js";
 import type { ReceiveBudget } from "./receive-budget.js";
 import { type MethodEntry, RequestRouteCache } from "./request-meanings.js";
@@ -66,6 +67,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   requestBytesMax: number;
   readonly compresses: boolean;
   readonly budget: ReceiveBudget;
+  readonly largeRequests: LargeRequests = new LargeRequests(this);
   #isAdmitted = false;
   readonly #socket: Socket;
   readonly #writer: SocketWriter;
@@ -76,8 +78,6 @@ export class ServerSocket implements CallHost, WatchedConnection {
   readonly #waiting = new Map<number, () => void>();
   /** Callbacks by stream, which also run if the stream or the socket fails. */
   readonly #closing = new Map<number, () => void>();
-  /** Number of handlers that have paused the input. */
-  #pauses = 0;
   readonly #meanings: RequestRouteCache;
   #isAwake = false;
   readonly #flush = (): void => {
@@ -165,13 +165,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
     else this.#closing.set(streamId, then);
   }
 
-  pause(): () => void {
-    this.#pauses++;
-    this.#socket.pause();
-    return () => {
-      this.#pauses--;
-      this.#resumeInput();
-    };
+  holdLargeRequests(): () => void {
+    return this.largeRequests.hold();
   }
 
   // Interface for `TimeoutMonitor`
@@ -257,6 +252,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     }
     const call = new StreamCall(this, streamId, meaning.call);
     this.#users.set(streamId, call);
+    this.connection.keepFlowing(streamId);
     call.start();
     if (endStream) call.onEnd();
   }
@@ -269,6 +265,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     }
     const stream = new HttpStream(this, event);
     this.#users.set(event.streamId, stream);
+    this.connection.keepFlowing(event.streamId);
     if (event.endStream) stream.onEnd();
     http(stream, stream);
   }
@@ -316,16 +313,12 @@ export class ServerSocket implements CallHost, WatchedConnection {
   #onDrain(): void {
     this.#timeoutWatch.onProgress();
     this.#write();
-    this.#resumeInput();
-  }
-
-  #resumeInput(): void {
-    const isWanted = this.#pauses === 0 && this.connection.wantsInput;
-    if (isWanted && this.#socket.isPaused()) this.#socket.resume();
+    if (this.connection.wantsInput && this.#socket.isPaused()) this.#socket.resume();
   }
 
   #onClose(): void {
     this.#timeoutWatch.stop();
+    this.largeRequests.stop();
     this.#waiting.clear();
     const error = new RpcError(StatusCode.cancelled, "the client closed the connection");
     for (const user of this.#users.values()) user.onCancel(error);

@@ -1,0 +1,94 @@
+/**
+ * Floods members that have a slow link between them. Simulations cannot show this: their clients
+ * have no HTTP/2 connection, on which a request could wait behind others.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePorts } from "@sagong/base/testing";
+import { connectStore } from "@sagong/orchestrator/client";
+import { expect, it, onTestFinished } from "vitest";
+import { storeCluster, StoreProcess } from "../support/store-process.js";
+import { retryUntil } from "../support/until.js";
+import { PeerProxy } from "./chaos/peer-proxy.js";
+
+/** 20 Mbit/s. */
+const LINK = { bytesPerSecond: 2_500_000 };
+const VALUE = new Uint8Array(1_000_000);
+const TTL_SECONDS = 10;
+/** More than a client may have waiting in a member. */
+const PUTS = 200;
+/** The link needs more than the TTL for these. */
+const AWAITED_PUTS = 30;
+
+it.each([{ isLeader: true }, { isLeader: false }])(
+  "renews a lease and answers reads on a connection that is full of large puts: %o",
+  async ({ isLeader }) => {
+    const clients = (await startMembers()).map(({ endpoint }) =>
+      connectStore({ endpoints: endpoint }),
+    );
+    onTestFinished(async () => void (await Promise.all(clients.map((one) => one.close()))));
+    const store = await retryUntil("a leader is elected", 60_000, async () => {
+      for (const client of clients) {
+        await client.get("any");
+        if ((await client.admin.status()).isLeader === isLeader) return client;
+      }
+      throw new Error("no member has the role");
+    });
+    const lease = await store.lease(TTL_SECONDS);
+    await store.put("holder", "me", { lease });
+
+    const flood = new AbortController();
+    const options = { signal: flood.signal, timeoutMs: 300_000 };
+    const failures: unknown[] = [];
+    let written = 0;
+    const puts = Array.from({ length: PUTS }, (_, i) =>
+      store.put(`large/${i}`, VALUE, options).then(
+        () => written++,
+        (error: unknown) => failures.push(error),
+      ),
+    );
+    const isFlooding = (): boolean => written < AWAITED_PUTS && failures.length === 0;
+    while (isFlooding()) expect(await store.get("holder")).toBe("me");
+    expect([failures, lease.ended.reason]).toEqual([[], undefined]);
+
+    flood.abort();
+    await Promise.all(puts);
+    await store.put("last", VALUE, { timeoutMs: 60_000 });
+    expect(await store.count({ prefix: "large/" })).toBeLessThan(2 * AWAITED_PUTS);
+  },
+);
+
+/** Starts three members that reach each other through a proxy. */
+async function startMembers(): Promise<readonly StoreProcess[]> {
+  const dir = mkdtempSync(join(tmpdir(), "sagong-slow-link-"));
+  const direct = await storeCluster(dir, { count: 3 });
+  const names = direct.map(({ name }) => name);
+  const ports = await freePorts(names.length);
+  const proxyEndpoint = (name: string): string => `127.0.0.1:${ports[names.indexOf(name)]}`;
+  const proxy = new PeerProxy({
+    names,
+    nameAt: () => "any",
+    callerAddress: () => "127.0.0.1",
+    peerEndpoint: (name) =>
+      new URL(String(direct[names.indexOf(name)]?.flags["listen-peer-urls"])).host,
+    proxyEndpoint,
+  });
+  const members = direct.map(({ name, endpoint, flags }) => {
+    proxy.setLink("any", name, LINK);
+    proxy.setLink(name, "any", LINK);
+    return new StoreProcess(name, endpoint, {
+      ...flags,
+      "initial-advertise-peer-urls": `http://${proxyEndpoint(name)}`,
+      "initial-cluster": names.map((one) => `${one}=http://${proxyEndpoint(one)}`).join(","),
+    });
+  });
+  onTestFinished(async () => {
+    await Promise.all(members.map((member) => member.end("SIGKILL")));
+    await proxy.close();
+    rmSync(dir, { recursive: true, force: true });
+  });
+  await proxy.listen();
+  await Promise.all(members.map((member) => member.start()));
+  return members;
+}
