@@ -1,7 +1,7 @@
 /** Converts Compose files and Marathon apps to Kubernetes manifests. */
 export { type Build, isRemoteContext, type ServiceBuild } from "./build.js";
 export { COMPOSE_NAMES, NoComposeFileError } from "./compose/choose-files.js";
-export type { LiveSettings } from "./compose/compose-context.js";
+export type { ClaimMount, LiveSettings, ProductionSettings } from "./compose/compose-context.js";
 export { parseDotenv } from "./compose/dotenv.js";
 export { shellWords } from "./compose/shell-words.js";
 export { identifyProject } from "./identify-project.js";

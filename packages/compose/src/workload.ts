@@ -68,6 +68,12 @@ export interface ProductionWishes {
   readonly hasRestartPolicy: boolean;
   /** Whether its names lead to the pods, and not to one address. */
   readonly wantsPodAddresses: boolean;
+  /** Whether its anonymous volumes end with each copy. */
+  readonly isEphemeral: boolean;
+  /** Whether the file asks for copies that run at the same time. */
+  readonly hasSeveralCopies: boolean;
+  /** The targets in `volumes`, also of the folders that servers do not mount. */
+  readonly volumeTargets: readonly string[];
 }
 
 export const WATCH_ACTIONS = ["rebuild", "restart", "sync", "sync+restart", "sync+exec"] as const;

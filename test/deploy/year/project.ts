@@ -6,8 +6,12 @@ export interface Service {
   readonly name: string;
   /** A service with a volume is a database. */
   readonly volume: string | undefined;
+  /** Where an anonymous volume is declared. Its name follows that of the service. */
+  readonly anonymous?: "image" | "file" | undefined;
   readonly isBuilt: boolean;
 }
+
+type Storage = Pick<Service, "volume" | "anonymous">;
 
 export interface Project {
   readonly services: readonly Service[];
@@ -53,7 +57,29 @@ const SERVICES_MAX = 3;
 const NAMES = ["db", "api", "pg", "web"];
 
 /** `fresh` is a number that no earlier edit has had. */
-export function applyEdit(project: Project, { kind, one, other }: Edit, fresh: number): Project {
+export function applyEdit(project: Project, edit: Edit, fresh: number): Project {
+  const edited = changeProject(project, edit, fresh);
+  const services = edited.services.map((one) =>
+    one.anonymous ? { ...one, volume: `${one.name}--data` } : one,
+  );
+  return { ...edited, services };
+}
+
+/** A volume whose name begins with `f` is a folder of the project. */
+export function isFolder(volume: string): boolean {
+  return volume.startsWith("f");
+}
+
+function newStorage(choice: number, fresh: number): Storage {
+  const kind = pick(["f", "v", "v", "image", "file", "f"] as const, choice);
+  return kind === "image" || kind === "file"
+    ? { volume: "", anonymous: kind }
+    : { volume: `${kind}${fresh}`, anonymous: undefined };
+}
+
+const storageOf = ({ volume, anonymous }: Storage): Storage => ({ volume, anonymous });
+
+function changeProject(project: Project, { kind, one, other }: Edit, fresh: number): Project {
   const { services } = project;
   const first = pick(services, one);
   const others = services.filter((service) => service !== first);
@@ -69,7 +95,7 @@ export function applyEdit(project: Project, { kind, one, other }: Edit, fresh: n
     case "source":
       return { ...project, version: String(fresh) };
     case "add database":
-      return using(...room, { name, volume: `v${fresh}`, isBuilt: false });
+      return using(...room, { name, ...newStorage(one, fresh), isBuilt: false });
     case "add app":
       return using(...room, { name, volume: undefined, isBuilt: true });
     case "remove":
@@ -78,19 +104,15 @@ export function applyEdit(project: Project, { kind, one, other }: Edit, fresh: n
       return using({ ...first, name }, ...others);
     case "swap volumes":
       if (!second) return project;
-      return using(
-        { ...first, volume: second.volume },
-        { ...second, volume: first.volume },
-        ...rest,
-      );
+      return using({ ...first, ...storageOf(second) }, { ...second, ...storageOf(first) }, ...rest);
     case "move volume":
       return using(
-        { ...first, volume: undefined },
-        { ...(second ?? { ...first, name }), volume: first.volume },
+        { ...first, volume: undefined, anonymous: undefined },
+        { ...(second ?? { ...first, name }), ...storageOf(first) },
         ...rest,
       );
     case "rename volume":
-      return using({ ...first, volume: `v${fresh}` }, ...others);
+      return using({ ...first, ...newStorage(other, fresh) }, ...others);
     case "toggle build":
       return using({ ...first, isBuilt: !first.isBuilt }, ...others);
     case "toggle migration":
@@ -128,33 +150,44 @@ export function writeProject(
     services[first.name] = { ...services[first.name], depends_on };
   }
   const environment = Object.fromEntries(parts.credentials.map((name) => [name, null]));
+  const named = volumesOf(project).filter((name) => name.startsWith("v"));
   const file = {
     name: world.project,
     "x-backup": { repository: parts.repository, keep: { daily: KEPT_DAYS }, environment },
     services,
-    volumes: Object.fromEntries(volumesOf(project).map((name) => [name, {}])),
+    volumes: Object.fromEntries(named.map((name) => [name, {}])),
   };
   const variables = `${parts.variables}KEY=${project.key}\n`;
-  mkdirSync(`${folder}/app`, { recursive: true });
+  for (const [context, line] of [
+    ["app", ""],
+    ["stateful", `VOLUME ${parts.dataPath}\n`],
+  ]) {
+    const dockerfile = `FROM ${parts.baseImage}\nCOPY version /\n${line}`;
+    mkdirSync(`${folder}/${context}`, { recursive: true });
+    writeFileSync(`${folder}/${context}/Dockerfile`, dockerfile);
+    writeFileSync(`${folder}/${context}/version`, project.version);
+  }
   writeFileSync(`${folder}/compose.yaml`, JSON.stringify(file));
   for (const name of [".env", ".env.staging"]) writeFileSync(`${folder}/${name}`, variables);
-  writeFileSync(`${folder}/app/Dockerfile`, `FROM ${parts.baseImage}\nCOPY version /\n`);
-  writeFileSync(`${folder}/app/version`, project.version);
 }
 
 function describeService(
-  { name, volume, isBuilt }: Service,
+  { name, volume, anonymous, isBuilt }: Service,
   { isDumpBroken }: Project,
-  { image, dataPath, healthcheck }: ProjectParts,
+  { image, statefulImage, dataPath, healthcheck }: ProjectParts,
   isCrashing: boolean,
 ): object {
+  const source =
+    anonymous === "image" ? { build: "stateful", image: statefulImage } : { build: "app", image };
   const common = {
-    ...(isBuilt ? { build: "app" } : { image }),
+    ...(isBuilt ? { build: source.build } : { image: source.image }),
     command: isCrashing ? ["false"] : ["report", volume === undefined ? "app" : "database"],
     environment: { SERVICE: name, KEY: "${KEY}" },
   };
   if (volume === undefined) return common;
   const dump = `${isDumpBroken ? "cat /missing" : "dump-rows"} | gzip`;
   const hooks = { dump, restore: "gunzip | load-rows" };
-  return { ...common, volumes: [`${volume}:${dataPath}`], healthcheck, "x-backup": hooks };
+  const mount = anonymous ? dataPath : `${isFolder(volume) ? "./" : ""}${volume}:${dataPath}`;
+  const volumes = anonymous === "image" ? [] : [mount];
+  return { ...common, volumes, healthcheck, "x-backup": hooks };
 }

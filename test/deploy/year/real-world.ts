@@ -23,7 +23,7 @@ import {
 } from "./world.js";
 
 const IMAGE = "local/year";
-const DATA_PATH = "/var/lib/postgresql/data";
+const DATA_PATH = "/data";
 const VOLUMES = "/var/lib/sagong/.sagong/node/volumes";
 const PATIENCE_MS = 240_000;
 const POLL_MS = 1_000;
@@ -62,6 +62,8 @@ STOPSIGNAL SIGINT
 `,
   );
   await sagongOrThrow(journey, ["image", "build", "-t", IMAGE, folder]);
+  writeFileSync(`${folder}/Dockerfile`, `FROM ${IMAGE}\nVOLUME ${DATA_PATH}\n`);
+  await sagongOrThrow(journey, ["image", "build", "-t", `${IMAGE}-stateful`, folder]);
   const services = {
     idle: { image: IMAGE, command: ["report", "app"], environment: { KEY: STAGING_KEY } },
   };
@@ -81,6 +83,7 @@ export class RealWorld implements World {
     this.project = project;
     this.parts = {
       image: IMAGE,
+      statefulImage: `${IMAGE}-stateful`,
       baseImage: IMAGE,
       dataPath: DATA_PATH,
       healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "3s", timeout: "20s", retries: 50 },
@@ -173,7 +176,7 @@ export class RealWorld implements World {
 
   /** PostgreSQL's log has the text of each confirmed row, until the table's file has it. */
   async listStoredRows(): Promise<readonly string[]> {
-    const line = `LC_ALL=C grep -rhaos 'row-${this.project}-[-v0-9]*x' ${VOLUMES}; true`;
+    const line = `LC_ALL=C grep -rhaos 'row-${this.project}-[-a-z0-9]*[0-9]x' ${VOLUMES}; true`;
     return (await this.#runOnAll(line)).match(ROW) ?? [];
   }
 
@@ -185,7 +188,7 @@ export class RealWorld implements World {
     const [password] = /^RESTIC_PASSWORD=.*/m.exec(this.parts.variables) ?? [];
     const files = await vault.runOrThrow(`ls -tr ${home}/*/snapshots/* 2>/dev/null; true`);
     const found: Backup[] = [];
-    for (const [, volume = "", id = ""] of files.matchAll(/(\w+)\/snapshots\/(\w{64})$/gm)) {
+    for (const [, volume = "", id = ""] of files.matchAll(/([\w-]+)\/snapshots\/(\w{64})$/gm)) {
       const read = async (): Promise<Backup> => {
         const text = await laptop.runOrThrow(
           `cd $(mktemp -d -p ${folder}) && PATH=${env["PATH"]} ${password} restic -q -r sftp:root@vault:${home}/${volume} restore ${id} --no-lock --no-cache --include '*.dump' --target . && gunzip <$(ls *.dump)`,

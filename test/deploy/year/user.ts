@@ -1,9 +1,11 @@
 /** A user who types the steps of a history, follows the advice, and keeps the ledger. */
+import { mkdirSync, writeFileSync } from "node:fs";
 import { findAdvice, isQuestion, isRestore } from "./advice.js";
 import {
   applyEdit,
   type Edit,
   FIRST_PROJECT,
+  isFolder,
   pick,
   type Project,
   volumesOf,
@@ -126,7 +128,12 @@ class User {
     }
   }
 
+  /** The user has tried the app on the laptop, which leaves files in its folders. */
   #edit(edits: readonly Edit[]): void {
+    for (const name of this.ledger.databases.keys().filter(isFolder)) {
+      mkdirSync(`${this.#own.folder}/${name}`, { recursive: true });
+      writeFileSync(`${this.#own.folder}/${name}/rows`, "from the laptop");
+    }
     for (const edit of edits)
       this.#own.project = applyEdit(this.#own.project, edit, ++this.#editCount);
   }

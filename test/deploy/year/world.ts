@@ -49,6 +49,8 @@ export interface Backup {
 /** The parts of a project's files that differ between the worlds. */
 export interface ProjectParts {
   readonly image: string;
+  /** The same image with a `VOLUME` at `dataPath`. */
+  readonly statefulImage: string;
   readonly baseImage: string;
   readonly dataPath: string;
   readonly healthcheck: object | undefined;
@@ -85,6 +87,6 @@ export interface World {
 
 export const SERVERS: readonly string[] = ["a", "b", "c"];
 /** Finds rows, such as `row-shop-v1-7x`, in any text. */
-export const ROW: RegExp = /row-\w+-v\d+-\d+x/g;
+export const ROW: RegExp = /row-\w+-(?:[vf]\d+|\w+--data)-\d+x/g;
 /** The value from `.env` in containers that do not belong to production. */
 export const STAGING_KEY = "staging";

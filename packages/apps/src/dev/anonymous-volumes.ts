@@ -46,7 +46,7 @@ export function planAnonymousVolumes(
 }
 
 /** A mount replaces a `VOLUME` of the image only at the same path. */
-export function withoutMounted(paths: readonly string[], mounts: Workload["mounts"]): string[] {
+function withoutMounted(paths: readonly string[], mounts: Workload["mounts"]): string[] {
   return paths.filter((path) =>
     mounts.every((one) => join(one.path, "/") !== join("/", path, "/")),
   );

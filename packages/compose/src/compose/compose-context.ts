@@ -25,6 +25,16 @@ export interface LiveSettings {
 export interface ProductionSettings {
   /** The number of nodes that can run pods. */
   readonly servers: number;
+  /** The mounts of earlier releases. While they are unknown, any writable folder may be a claim. */
+  readonly released?: readonly ClaimMount[] | "unknown";
+  /** The anonymous volumes that get a claim, by workload. They include each `VOLUME` of its image. */
+  readonly keptPaths?: ReadonlyMap<string, readonly string[]>;
+}
+
+export interface ClaimMount {
+  readonly workload: string | undefined;
+  readonly path: string;
+  readonly claim: string;
 }
 
 /** Data that the conversions of all services share. */

@@ -13,6 +13,7 @@ import type {
 import { awaitedWorkloads, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
 import { healthOf } from "./healthcheck.js";
+import { withKeptVolumes } from "./kept-volumes.js";
 import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { backupSecretOf, withBackup } from "./service-backup.js";
 import { imageOf } from "./service-build.js";
@@ -64,7 +65,7 @@ export function readCompose(project: ComposeProject, choice: ComposeOptions): re
   const backup = choice.production && backupSecretOf(context);
   return named.map(({ name, service, label }) => {
     const own = readService({ name, service, label, needs, labels }, context);
-    const workload = { ...own, network: networks.get(name) };
+    const workload = { ...withKeptVolumes(own, context), network: networks.get(name) };
     return choice.production ? withBackup(workload, service, backup) : workload;
   });
 }

@@ -15,6 +15,7 @@ import { isEnvFileName } from "../source/secret-values.js";
 import type { Mount, Storage } from "../workload.js";
 import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
+import { isReleasedClaim } from "./kept-volumes.js";
 import { CLAIM_SIZE, namedStorage, scratchStorage, VOLUME_LABELS } from "./project-volumes.js";
 import { fileMounts } from "./service-files.js";
 import { isVolumeSource, volumeSourcesOf } from "./volumes-from.js";
@@ -210,20 +211,18 @@ function storageForBind(
   if (live)
     return { storage: host((kind ?? "folder") === "folder" ? "DirectoryOrCreate" : undefined) };
   if (!isOfProject) return { storage: host() };
+  const claim = (): Storage => {
+    const name = claims.take(dnsLabel(dataKey(source), "data"), source);
+    return { kind: "claim", name, size: CLAIM_SIZE, isExternal: false };
+  };
+  if (isReleasedClaim(source, context)) return { storage: claim() };
   if (kind === undefined || (kind === "folder" && files.namesIn(source).length === 0)) {
     if (isReadOnly || /\.\w+$/.test(source)) {
       if (production) throw new ImportError(`${at} is ${source}, expected a path that has files`);
       remarks.addWarning(at, `${source} does not exist here: it must exist on each node`);
       return { storage: host() };
     }
-    // A file in the folder would later turn the volume into a read-only copy.
-    if (production)
-      remarks.addWarning(
-        at,
-        `${source} is a volume only while it is empty here: use a named volume`,
-      );
-    const name = claims.take(dnsLabel(dataKey(source), "data"), source);
-    return { storage: { kind: "claim", name, size: CLAIM_SIZE, isExternal: false } };
+    return { storage: claim() };
   }
   if (built !== undefined && kind === "folder" && isBelow(source, built)) {
     remarks.addWarning(

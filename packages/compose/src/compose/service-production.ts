@@ -3,11 +3,12 @@ import { didYouMean } from "@sagong/base";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import type { ProductionWishes, WorkloadPort } from "../workload.js";
+import { entriesOf } from "./canonical-service.js";
 import { isRouteHost, parseRoutePort } from "./route-parts.js";
 
 const HTTP = 80;
 const HTTPS = 443;
-const SERVICE_KEYS = ["x-domain", "x-port", "x-publish", "x-backup", "x-schedule"];
+const SERVICE_KEYS = ["x-domain", "x-port", "x-publish", "x-backup", "x-schedule", "x-ephemeral"];
 
 export function productionWishesOf(
   service: Fields,
@@ -19,14 +20,19 @@ export function productionWishesOf(
   if (domains.length === 0 && service.tree("x-port") !== undefined)
     service.remarks.addWarning(service.at("x-port"), "has no effect without x-domain");
   const port = domains.length > 0 ? domainPortOf(service, ports) : HTTP;
+  const order = orderOf(deploy.fields("update_config"));
+  const replicas = deploy.integer("replicas") ?? service.integer("scale") ?? 1;
   return {
     domains: domains.map((host) => ({ host, path: "/", port, hasCertificate: true })),
     publicPorts: publicPortsOf(service, ports),
-    order: orderOf(deploy.fields("update_config")),
+    order,
     hasRestartPolicy:
       Boolean(service.text("restart")) ||
       Boolean(deploy.fields("restart_policy").text("condition")),
     wantsPodAddresses: deploy.text("endpoint_mode") === "dnsrr",
+    isEphemeral: service.flag("x-ephemeral") ?? false,
+    hasSeveralCopies: replicas > 1 || order === "start-first" || deploy.text("mode") === "global",
+    volumeTargets: entriesOf(service, "volumes").flatMap((one) => one.text("target") ?? []),
   };
 }
 

@@ -256,8 +256,6 @@ describe("ports and folders on servers", () => {
 
   it.each([
     [`volumes: ["/srv/x:/x"]`, "nothing is copied from this computer"],
-    [`volumes: ["/x"]`, "each new copy begins without its data"],
-    [`volumes: ["./data:/x"]`, "use a named volume"],
     [`network_mode: host`, "makes every port public"],
     [`ports: ["443:443"]`, "443 belongs to the ingress"],
   ])("warns about %s", (fields, text) => {

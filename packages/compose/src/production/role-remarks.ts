@@ -52,13 +52,13 @@ export function reportStorage(workload: Workload, remarks: Remarks): void {
     ({ storage }) =>
       storage.kind === "claim" || (storage.kind === "direct" && !storage.volume.emptyDir?.medium),
   );
-  if (isDatabase && !hasVolume)
+  if (isDatabase && !hasVolume && !workload.production?.isEphemeral)
     remarks.addWarning(
       path,
       "has no volume for its data, so each new copy begins empty: add a named volume",
     );
-  for (const { path: target, storage } of mounts) {
-    const { hostPath, emptyDir } = storage.kind === "direct" ? storage.volume : {};
+  for (const { storage } of mounts) {
+    const { hostPath } = storage.kind === "direct" ? storage.volume : {};
     const at = `${path}.volumes`;
     if (storage.kind === "claim" && !storage.isExternal) {
       remarks.addNote(
@@ -70,8 +70,6 @@ export function reportStorage(workload: Workload, remarks: Remarks): void {
         at,
         `${hostPath.path} is a path on whichever server runs the service: nothing is copied from this computer`,
       );
-    } else if (emptyDir && emptyDir.medium === undefined) {
-      remarks.addWarning(at, `${target} has no name, so each new copy begins without its data`);
     }
   }
 }

@@ -10,7 +10,7 @@ export {
   referenceText,
   storedName,
 } from "./format/image-reference.js";
-export { parseManifest } from "./format/manifest.js";
+export { parseConfig, parseManifest } from "./format/manifest.js";
 export {
   choosePlatform,
   hostPlatform,

@@ -26,7 +26,7 @@ import {
   type World,
 } from "../world.js";
 import { Platform } from "./platform.js";
-import { buildah, Restic } from "./programs.js";
+import { buildah, publishImage, REGISTRY, Restic } from "./programs.js";
 import { MemoryServer, writeHookPrograms } from "./server.js";
 
 const KUBECONFIG = ".sagong-deploy/kubeconfig";
@@ -59,7 +59,8 @@ export async function withMemoryWorld<T>(work: (world: World) => Promise<T>): Pr
   const send = (request: RestRequest) =>
     world?.send(request) ?? Promise.reject(new Error("closed"));
   try {
-    return await clock.run({ send, programs: { buildah, restic: restic.run } }, async () => {
+    const programs = { buildah, restic: restic.run };
+    return await clock.run({ send, programs, registry: REGISTRY }, async () => {
       const cluster = await openReleaseCluster({ clock, bindsVolumes: true, hasNodes: true });
       const opened = (world = new MemoryWorld(folder, { cluster, clock, restic }));
       await opened.start();
@@ -74,7 +75,8 @@ export async function withMemoryWorld<T>(work: (world: World) => Promise<T>): Pr
 class MemoryWorld implements World {
   readonly project = "shop";
   readonly parts: ProjectParts = {
-    image: `database@sha256:${"a".repeat(64)}`,
+    image: publishImage(),
+    statefulImage: publishImage("/data"),
     baseImage: "scratch",
     dataPath: "/data",
     healthcheck: undefined,
@@ -280,7 +282,7 @@ class MemoryWorld implements World {
 
   /** The laptop's store has the content of each sent image. */
   #readVersion(image: string): string | undefined {
-    if (image === this.parts.image) return "";
+    if (REGISTRY.has(image.split("@")[1] ?? "")) return "";
     if (!this.#isHeld(image)) return undefined;
     const blobs = `${this.#folder}/.local/share/sagong/images/blobs/sha256`;
     const read = (digest: string) =>

@@ -1,6 +1,6 @@
 /**
  * Replaces the platform of this process, so that the commands run unchanged in virtual time: the
- * clocks, the connection to the API server, and other programs. Files are real.
+ * clocks, the connection to the API server, the registry, and other programs. Files are real.
  */
 import childProcess from "node:child_process";
 import { EventEmitter } from "node:events";
@@ -9,6 +9,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { PassThrough } from "node:stream";
 import { type Clock, type Timer, VirtualClock } from "@sagong/base";
 import { RestConnection } from "@sagong/client/rest";
+import { RegistryClient } from "@sagong/node/images";
 
 /** Returns the output. An error stands for exit code 1. */
 export type Program = (args: readonly string[], cwd: string) => string;
@@ -47,7 +48,11 @@ export class Platform implements Clock {
 
   /** Runs `work`, and advances the time whenever the process is idle. */
   async run<T>(
-    edges: { readonly send: RestConnection["stream"]; readonly programs: Record<string, Program> },
+    edges: {
+      readonly send: RestConnection["stream"];
+      readonly programs: Record<string, Program>;
+      readonly registry: ReadonlyMap<string, Buffer>;
+    },
     work: () => Promise<T>,
   ): Promise<T> {
     const undo = [
@@ -65,6 +70,12 @@ export class Platform implements Clock {
         ),
       ),
       replace(RestConnection.prototype, "stream", edges.send),
+      replace(RegistryClient.prototype, "fetchManifest", async (_name: string, digest: string) =>
+        edges.registry.get(digest),
+      ),
+      replace(RegistryClient.prototype, "fetchBlob", async (_name: string, digest: string) => ({
+        stream: new PassThrough().end(edges.registry.get(digest)),
+      })),
       replace(childProcess, "spawn", (name: string, args: string[], { cwd = "" }) =>
         spawnSimulated(edges.programs[name] ?? unknownProgram(name), args, cwd),
       ),

@@ -1,9 +1,9 @@
-/** Stand-ins for buildah and restic. Each knows the arguments that Sagong gives it. */
+/** Stand-ins for buildah, restic and a registry. Each knows the arguments that Sagong gives it. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { Clock } from "@sagong/base";
-import { TAR_END, tarHeader, tarPadding } from "@sagong/node/images";
+import { digestOf, TAR_END, tarHeader, tarPadding } from "@sagong/node/images";
 import { NO_DUMP } from "../promises.js";
 import { type Backup, ROW } from "../world.js";
 import type { Program } from "./platform.js";
@@ -21,15 +21,38 @@ interface Snapshot {
 /** The first line of each dump. */
 export const DUMP_HEADING = "-- dump";
 
-/** An image has no layers, and the version of its source as a label. The version is its id, too. */
+/** The documents of the registry's images, by digest. */
+export const REGISTRY: Map<string, Buffer> = new Map();
+
+/** Puts an image into the registry, and returns its name. */
+export function publishImage(volume?: string): string {
+  const publish = (document: object) => {
+    const bytes = Buffer.from(JSON.stringify(document));
+    REGISTRY.set(digestOf(bytes), bytes);
+    return { mediaType: "application/json", digest: digestOf(bytes), size: bytes.length };
+  };
+  const manifest = { schemaVersion: 2, config: publish(imageConfig("", volume)), layers: [] };
+  return `registry.test/database@${publish(manifest).digest}`;
+}
+
+/** An image has no layers, and the version of its source as a label. */
+function imageConfig(version: string, volume: string | undefined): object {
+  const config = { Labels: { version }, Volumes: volume ? { [volume]: {} } : {} };
+  return { os: "linux", architecture: "amd64", config, rootfs: { diff_ids: [] } };
+}
+
+/** The id of an image has its version and its `VOLUME`. */
 export const buildah: Program = (args) => {
   const last = args.at(-1) ?? "";
-  if (args[0] === "build")
-    writeFileSync(args[args.indexOf("--iidfile") + 1] ?? "", readFileSync(`${last}/version`));
+  if (args[0] === "build") {
+    const [, volume = ""] = /^VOLUME (.*)/m.exec(readFileSync(`${last}/Dockerfile`, "utf8")) ?? [];
+    const id = `${readFileSync(`${last}/version`, "utf8")}+${volume}`;
+    writeFileSync(args[args.indexOf("--iidfile") + 1] ?? "", id);
+  }
   if (args[0] !== "push") return "";
-  const config = { Labels: { version: args.at(-2) } };
+  const [version = "", volume] = args.at(-2)?.split("+") ?? [];
   const files = {
-    "config.json": { os: "linux", architecture: "amd64", config, rootfs: { diff_ids: [] } },
+    "config.json": imageConfig(version, volume),
     "manifest.json": [{ Config: "config.json", Layers: [] }],
   };
   const parts = Object.entries(files).flatMap(([name, value]) => {

@@ -3,7 +3,14 @@
  * containers are records: a database keeps its rows in the file `rows` of its volume.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { ifFound, isApiError, keyOf, NODES, PODS, SECRETS } from "@sagong/api";
@@ -116,7 +123,8 @@ export class MemoryServer {
 
   listStoredRows(): readonly string[] {
     const volumes = join(this.#dataDir, "volumes");
-    return readdirSync(volumes).flatMap((name) => readRows(join(volumes, name)));
+    const inUse = [...this.#running.values()].flatMap(({ folder }) => folder ?? []);
+    return [...readdirSync(volumes).map((name) => join(volumes, name)), ...inUse].flatMap(readRows);
   }
 
   /** Takes each change of a pod of this server. */
@@ -153,7 +161,7 @@ export class MemoryServer {
 
   async #tryToStart(pod: Pod): Promise<boolean> {
     const { image = "", command = [], args = [] } = specOf(pod);
-    const [program] = [...command, ...args];
+    const [program, role] = [...command, ...args];
     const { namespace, uid = "" } = pod.metadata;
     const [name] = volumeClaimNames(pod);
     let folder: string | undefined;
@@ -174,6 +182,8 @@ export class MemoryServer {
     if (program === "true") await this.#report(pod, "Succeeded", { terminated: { exitCode: 0 } });
     if (program === "false") await this.#report(pod, "Running", { terminated: { exitCode: 1 } });
     if (program !== "report") return true;
+    // Without a claim, a database has its rows in the container.
+    if (role === "database") folder ??= mkdtempSync(join(this.#dataDir, "container-"));
     const { SERVICE: service = "", KEY: key = "" } = variables;
     for (const other of this.#running.values())
       if (folder !== undefined && other.folder === folder)

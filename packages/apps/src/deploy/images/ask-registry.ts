@@ -1,4 +1,5 @@
-/** Asks a registry for an image's digest, and whether the image needs this machine's login. */
+/** Asks a registry for an image's digest and volumes, and whether the image needs this machine's login. */
+import { readStream } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 import {
   choosePlatform,
@@ -14,6 +15,7 @@ import {
   RegistryClient,
 } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
+import { readVolumes } from "./read-volumes.js";
 
 export interface RegistryImage {
   /** For a private image, the digest of the manifest for the platform. */
@@ -23,37 +25,63 @@ export interface RegistryImage {
 
 /** Timeout per question. */
 const REGISTRY_TIMEOUT_MS = 5_000;
+const CONFIG_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Without `findPlatform`, no image counts as private. */
 export async function askRegistry(
   name: string,
   findPlatform: (() => Promise<string>) | undefined,
-  { io, clock }: CommandContext,
+  context: CommandContext,
 ): Promise<RegistryImage> {
   const image = parseImageReference(name);
   const { registry, repository, tag = "" } = image;
-  const [endpoint] = endpointsOf(registry, {});
-  if (!endpoint) throw new Error(`${registry} is no registry`);
+  using connection = await connect(name, context);
+  const { login, ask } = connection;
+  const digest = image.digest ?? (await ask(login, (one) => findDigest(one, repository, tag)));
+  if (!login || !findPlatform || (await ask(undefined, (one) => offers(one, repository, digest))))
+    return { digest, isPrivate: false };
+  const bytes = await ask(login, (one) => one.fetchManifest(repository, digest));
+  const found = parseManifest(checkDigest(bytes, digest, registry), name);
+  if (found.kind === "manifest") return { digest, isPrivate: true };
+  const platform = parsePlatform(await findPlatform());
+  return { digest: choosePlatform(found.manifests, platform, name).digest, isPrivate: true };
+}
+
+export async function askRegistryForVolumes(
+  name: string,
+  digest: string,
+  context: CommandContext,
+): Promise<readonly string[]> {
+  const { registry, repository } = parseImageReference(name);
+  using connection = await connect(name, context);
+  return await readVolumes(name, digest, (wanted, kind) =>
+    connection.ask(connection.login, async (client) => {
+      if (kind === "manifest")
+        return checkDigest(await client.fetchManifest(repository, wanted), wanted, registry);
+      const { stream } = await client.fetchBlob(repository, wanted, 0);
+      const tooLarge = () =>
+        new ImageError("refused", `${wanted} has more than ${CONFIG_BYTES_MAX} bytes`);
+      return checkDigest(await readStream(stream, CONFIG_BYTES_MAX, tooLarge), wanted, registry);
+    }),
+  );
+}
+
+async function connect(name: string, { io, clock }: CommandContext) {
+  const image = parseImageReference(name);
+  const [endpoint] = endpointsOf(image.registry, {});
+  if (!endpoint) throw new Error(`${image.registry} is no registry`);
   const login = await findCredentials([await readDockerConfig(io.env)], image);
   const http = new HttpClient();
   const ask = <T>(credentials: typeof login, question: (client: RegistryClient) => Promise<T>) => {
     const { signal, cancel } = startDeadline(clock, { ms: REGISTRY_TIMEOUT_MS, signal: io.signal });
     return question(new RegistryClient(endpoint, { http, credentials, signal })).finally(cancel);
   };
-  try {
-    const digest = image.digest ?? (await ask(login, (one) => findDigest(one, repository, tag)));
-    if (!login || !findPlatform || (await ask(undefined, (one) => offers(one, repository, digest))))
-      return { digest, isPrivate: false };
-    const bytes = await ask(login, (one) => one.fetchManifest(repository, digest));
-    if (digestOf(bytes, digest) !== digest)
-      throw new ImageError("damaged", `${registry} gives ${digestOf(bytes, digest)} for ${digest}`);
-    const found = parseManifest(bytes, name);
-    if (found.kind === "manifest") return { digest, isPrivate: true };
-    const platform = parsePlatform(await findPlatform());
-    return { digest: choosePlatform(found.manifests, platform, name).digest, isPrivate: true };
-  } finally {
-    http.close();
-  }
+  return { login, ask, [Symbol.dispose]: () => http.close() };
+}
+
+function checkDigest(bytes: Uint8Array, digest: string, registry: string): Uint8Array {
+  if (digestOf(bytes, digest) === digest) return bytes;
+  throw new ImageError("damaged", `${registry} gives ${digestOf(bytes, digest)} for ${digest}`);
 }
 
 async function findDigest(

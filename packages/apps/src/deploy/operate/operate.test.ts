@@ -60,7 +60,7 @@ function newProject(files: Readonly<Record<string, string>> = {}) {
   const deploy = async (environment?: string) => {
     const flags = { file: [folder], ...(environment && { environment }) };
     const own = cluster.session(namespaceOf(flags, name), { print });
-    const { manifests, workloads } = await loadDeployedProject(flags, 1, own.io);
+    const { manifests, workloads } = await loadDeployedProject(flags, own.io);
     const releases = await listReleases(own);
     const number = nextNumber(releases);
     const objects = normalizeObjects(
@@ -253,11 +253,7 @@ describe("--environment", () => {
   it("has no value of .env, even from env_file or the shell", async () => {
     const { folder, session } = newProject(files);
     const io = { ...session.io, env: { KEY: "live-key" } };
-    const { manifests } = await loadDeployedProject(
-      { file: [folder], environment: "staging" },
-      1,
-      io,
-    );
+    const { manifests } = await loadDeployedProject({ file: [folder], environment: "staging" }, io);
     expect(JSON.stringify(manifests)).toContain(btoa("test-key"));
     expect(JSON.stringify(manifests)).not.toContain(btoa("live-key"));
   });

@@ -48,7 +48,7 @@ async function readProduction(
   try {
     // Further files and the shell's variables were given for the environment.
     const io = { ...session.io, env: {} };
-    const { manifests } = await loadDeployedProject({ file: files.slice(0, 1) }, 1, io);
+    const { manifests } = await loadDeployedProject({ file: files.slice(0, 1) }, io);
     return normalizeObjects(
       manifests.map(({ object }) => object),
       session.namespace,

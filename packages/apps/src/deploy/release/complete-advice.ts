@@ -39,6 +39,6 @@ export function completeAdvice(text: string, flags: DeployedProjectFlags): strin
 }
 
 function findServersKubeconfig(flags: DeployedProjectFlags): string | undefined {
-  const folder = projectFolder(selectProject(flags, 1));
+  const folder = projectFolder(selectProject(flags));
   return serversKubeconfig({ folder, environment: flags.environment, servers: [] });
 }

@@ -1,21 +1,30 @@
 /** The plans of a Compose project. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NAMESPACES } from "@sagong/api";
-import { realClock } from "@sagong/base/real";
+import { NAMESPACES, PODS } from "@sagong/api";
 import { CommandError } from "@sagong/client/session";
-import { buildImage, defaultStoreFolder, ImageStore } from "@sagong/node/images";
+import { digestOf } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
 import { deploy } from "./deploy-project.js";
 import { loadDeployedProject } from "./deployed-project.js";
 import { explainFailure, RolloutError } from "./explain-failure.js";
+import { claimMountsOf } from "./plan-warnings.js";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-plans-"));
-/** No registry is asked for an image with a digest. */
 const DIGEST = `@sha256:${"a".repeat(64)}`;
+const documents = new Map<string, Buffer>();
+const registry = createServer(({ url = "" }, response) => {
+  const found = documents.get(url.split("/").at(-1) ?? "");
+  response.writeHead(found ? 200 : 404).end(found);
+});
+await once(registry.listen(0, "127.0.0.1"), "listening");
+const HOST = `127.0.0.1:${(registry.address() as AddressInfo).port}`;
 let cluster: ReleaseCluster;
 
 beforeAll(async () => {
@@ -23,9 +32,32 @@ beforeAll(async () => {
   await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });
 });
 afterAll(async () => {
+  registry.close();
   await cluster.close();
   rmSync(folder, { recursive: true });
 });
+
+/** Returns the name of an image in the registry that has these `VOLUME` paths. */
+function imageWith(...paths: readonly string[]): string {
+  const publish = (document: object) => {
+    const bytes = Buffer.from(JSON.stringify(document));
+    documents.set(digestOf(bytes), bytes);
+    return { mediaType: "application/json", digest: digestOf(bytes), size: bytes.length };
+  };
+  const Volumes = Object.fromEntries(paths.map((path) => [path, {}]));
+  const config = publish({ config: { Volumes }, rootfs: { diff_ids: [] } });
+  const manifests = [publish({ schemaVersion: 2, config, layers: [] })];
+  return `${HOST}/app@${publish({ schemaVersion: 2, manifests }).digest}`;
+}
+
+/** Resolves with the mounts of the project's pods, such as `data:/var/lib/db`. */
+async function listClaimMounts(namespace: string): Promise<readonly string[]> {
+  const { items } = await cluster.client.list(PODS, { namespace });
+  return items
+    .filter(({ metadata }) => !metadata.deletionTimestamp)
+    .flatMap(claimMountsOf)
+    .map(({ claim, path }) => `${claim}:${path}`);
+}
 
 /** Resolves with the output. */
 async function release(
@@ -41,14 +73,14 @@ async function release(
   const session = cluster.session(name, { print: (part) => void (text += part) });
   const io = { ...session.io, env: { HOME: folder, PASSWORD: password ?? undefined } };
   const flags = { file: [folder], yes };
-  const project = await loadDeployedProject(flags, 1, io);
+  const project = await loadDeployedProject(flags, io);
   const target = { session: { ...session, io }, servers: [] };
   await deploy(target, { project, built: new Map(), flags }, commandContext(io));
   return text;
 }
 
-const web = { image: `web${DIGEST}`, expose: [3000], environment: { KEY: "${PASSWORD}" } };
-const db = (volume: string) => ({ image: `db${DIGEST}`, volumes: [`${volume}:/var/lib/db`] });
+const web = { image: imageWith(), expose: [3000], environment: { KEY: "${PASSWORD}" } };
+const db = (volume: string) => ({ image: imageWith(), volumes: [`${volume}:/var/lib/db`] });
 const GENERATED = /(?:secret|configmap|service|ingress|claim)\/|spec\.|[{]"/;
 
 it("deploy() names only services, volumes and domains, and prints each note once", async () => {
@@ -100,20 +132,52 @@ it("deploy() warns of a path that loses its volume, and of copies that share one
   expect(await plan({ deploy })).toMatch(/Warning: .* remove update_config.order/);
 });
 
-it("deploy() warns about each VOLUME of an image that has no mount", async () => {
-  vi.spyOn(process, "getuid").mockReturnValue(1000);
-  const store = await ImageStore.open(defaultStoreFolder({ HOME: folder }), realClock());
-  const config = { Volumes: { "/state": {}, "/var/lib/db/": {} } };
-  await buildImage(store, "stateful", { folder: mkdtempSync(join(folder, "root-")), config });
-  const plan = await release(
-    "image-volume",
-    { db: { ...db("data"), image: "stateful" } },
-    "",
-    false,
+it("deploy() gives a claim to each anonymous volume and each VOLUME outside of the mounts", async () => {
+  const image = imageWith("/state/", "/var/lib/db/inner", "/run");
+  const app = { image, volumes: ["data:/var/lib/db", "/x"], tmpfs: "/run" };
+  await release("anonymous", { app });
+  const expected = ["data:/var/lib/db", "app--x:/x", "app--state:/state"];
+  expect(await listClaimMounts("anonymous")).toEqual(expected);
+  await release("anonymous", { app: { ...app, image: `${HOST}/unreadable${DIGEST}` } });
+  expect(await listClaimMounts("anonymous")).toEqual(expected);
+});
+
+it("deploy() lets no VOLUME hide the code of a new image, where development mounts the source", async () => {
+  const app = { image: imageWith("/app/node_modules"), build: ".", volumes: [".:/app:ro"] };
+  await release("source", { app });
+  expect(await listClaimMounts("source")).toEqual([]);
+});
+
+it("deploy() refuses an anonymous volume of several copies, unless it is ephemeral", async () => {
+  const app = { image: imageWith("/tmp"), deploy: { replicas: 2 } };
+  await expect(release("copies", { app })).rejects.toThrow(/volume \/tmp .* x-ephemeral: true/);
+  await release("copies", { app: { ...app, "x-ephemeral": true } });
+  expect(await listClaimMounts("copies")).toEqual([]);
+});
+
+it.each([
+  ["volume", { image: imageWith("/state") }, "would lose the files in /state"],
+  ["list", { image: imageWith(), volumes: ["/state"] }, "would lose the files in /state"],
+  ["unknown", { image: `${HOST}/unreadable${DIGEST}` }, "cannot be read"],
+])("deploy() replaces no copy with files outside of a claim: %s", async (name, app, refusal) => {
+  // This release is the same as one of version 0.3.0.
+  await release(name, { app: { ...app, "x-ephemeral": true } });
+  expect(await release(name, { app, web })).not.toContain("~ app");
+  const changed = { ...app, command: ["next"] };
+  await expect(release(name, { app: changed, web })).rejects.toThrow(refusal);
+  expect(await release(name, { app: { ...changed, "x-ephemeral": true } })).toContain("is live");
+});
+
+it("deploy() keeps the claim of a folder in which files appear on this computer", async () => {
+  const app = { image: imageWith(), volumes: ["./uploads:/uploads"] };
+  await release("uploads", { app });
+  mkdirSync(join(folder, "uploads"));
+  writeFileSync(join(folder, "uploads/large"), "x".repeat(300_000));
+  expect(await release("uploads", { app })).toContain("Nothing has changed");
+  await release("uploads", { renamed: app, proxy: { ...app, volumes: ["./uploads:/www:ro"] } });
+  expect(new Set(await listClaimMounts("uploads"))).toEqual(
+    new Set(["uploads:/uploads", "uploads:/www"]),
   );
-  expect(plan.match(/^Warning: .* VOLUME \S+/gm)).toEqual([
-    "Warning: services.db: the image has VOLUME /state,",
-  ]);
 });
 
 it("explainFailure() keeps the service's name in the reason, even if a secret equals it", async () => {

@@ -2,7 +2,7 @@
 import { isApiError, NODES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
-import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK, type Io } from "@sagong/base/terminal";
+import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
 import { defaultStoreFolder } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
@@ -28,14 +28,15 @@ import {
 } from "./deployed-project.js";
 import { findAuthor } from "../../project/find-author.js";
 import { isolateProject } from "./isolate-project.js";
-import { imageVolumeWarnings } from "./image-volume-warnings.js";
+import { checkFrozen, keepsVolumes, planVolumes } from "./keep-volumes.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
-import { currentRelease, nextNumber, type Release } from "./release.js";
+import { claimMountsOf } from "./plan-warnings.js";
+import { currentRelease, nextNumber, type Release, type ReleaseContent } from "./release.js";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
 import { listReleases } from "./release-store.js";
 import { renderChart } from "./render-chart.js";
 import { reportAddresses } from "./report-addresses.js";
-import { type BuiltImages, resolveImages } from "./resolve-images.js";
+import { type BuiltImages, type ResolvedImages, resolveImages } from "./resolve-images.js";
 import { withBuiltImages } from "./with-built-images.js";
 import { withSentImages } from "./with-sent-images.js";
 
@@ -65,7 +66,7 @@ export async function deployProject(
   const { io } = context;
   checkAcmeChoice(acmeChoiceOf(flags));
   // A mistake in the project shows before a server is touched.
-  const first = await loadDeployedProject(flags, 1, io);
+  const first = await loadDeployedProject(flags, io);
   const { yes = false, archive, serverNode, upgradeServers } = flags;
   const namespace = namespaceOf(flags, first.name);
   const choice = {
@@ -83,27 +84,19 @@ export async function deployProject(
     environment: flags.environment,
   };
   checkTarget(choice, io);
-  const { dataDir } = selectProject(flags, 1);
+  const { dataDir } = selectProject(flags);
   return withBuiltImages(first.workloads, { ...context, dataDir }, (built) =>
     withTarget(choice, io, async (target) => {
-      const project = await fitToCluster(first, target, flags, io);
+      const project = first.isChart ? await renderChart(first, target, flags, io) : first;
       return deploy(target, { project, built, flags }, context);
     }),
   );
 }
 
-async function fitToCluster(
-  project: DevProject,
-  target: Target,
-  flags: DeployFlags,
-  io: Io,
-): Promise<DevProject> {
-  if (project.isChart) return renderChart(project, target, flags, io);
-  const count = project.workloads.length === 0 ? 1 : await countServers(target);
-  return count === 1 ? project : loadDeployedProject(flags, count, io);
-}
-
-async function countServers({ servers, session }: Target): Promise<number> {
+async function countServers({
+  servers,
+  session,
+}: Pick<Target, "session" | "servers">): Promise<number> {
   if (servers.length > 0) return servers.length;
   try {
     return Math.max(
@@ -179,45 +172,37 @@ export async function deploy(
 }
 
 async function draftRelease(
-  { session, servers }: Pick<Target, "session" | "servers">,
-  { project: loaded, built, flags }: Deployment,
+  target: Pick<Target, "session" | "servers">,
+  deployment: Deployment,
   context: CommandContext,
 ): Promise<Pick<ReleaseOffer, "release" | "releases" | "remarks">> {
+  const { session, servers } = target;
+  const { project: draft, flags } = deployment;
   const { io, clock } = context;
   const [releases, origin] = await Promise.all([
     listReleases(session),
-    findAuthor(loaded.folder, io),
+    findAuthor(draft.folder, io),
   ]);
   const [current, number] = [currentRelease(releases), nextNumber(releases)];
+  const owner = (current ?? releases.at(-1))?.project ?? draft.name;
+  if (owner !== draft.name)
+    throw new CommandError(
+      `namespace ${session.namespace} holds the project ${owner}, not ${draft.name}: choose another namespace with -n, or add --project-name ${owner}`,
+    );
+  const { images, remarks } = await findImages(target, deployment, current?.content, context);
+  const volumes = planVolumes(draft.workloads, images, current?.content);
+  const loaded =
+    draft.workloads.length === 0
+      ? draft
+      : await loadDeployedProject(flags, io, {
+          servers: await countServers(target),
+          released: releases.flatMap(({ content }) => content.objects.flatMap(claimMountsOf)),
+          keptPaths: volumes.keptPaths,
+        });
   const live = current?.content.objects;
   const project = isolateProject(loaded, { live, hasServers: servers.length > 0 });
-  const owner = (current ?? releases.at(-1))?.project ?? project.name;
-  if (owner !== project.name)
-    throw new CommandError(
-      `namespace ${session.namespace} holds the project ${owner}, not ${project.name}: choose another namespace with -n, or add --project-name ${owner}`,
-    );
-  const described = normalizeObjects(
-    project.manifests.map(({ object }) => object),
-    session.namespace,
-  );
-  const objects = withInstalledHooks(described, current?.content.objects ?? []);
-  checkUnsetVariables(project.warnings, { objects, live: current?.content.objects ?? [] });
-  const { pull = false } = flags;
-  const before = current?.content.images ?? {};
-  const isInCluster = (reference: string): Promise<boolean> =>
-    hasImage(session, reference, defaultStoreFolder(io.env));
-  const findPlatform = async (): Promise<string> =>
-    planReceivers(await listNodes(session)).receivers[0].platform;
-  // The nodes of other clusters often have their own logins, and may be unable to receive images.
-  const choice = {
-    objects,
-    built,
-    before,
-    pull,
-    isInCluster,
-    ...(servers.length > 0 && { findPlatform }),
-  };
-  const { images, remarks } = await resolveImages(choice, context);
+  const objects = describeObjects(project, session.namespace, current?.content);
+  checkUnsetVariables(project.warnings, { objects, live: live ?? [] });
   const services = Object.fromEntries(
     project.workloads.map(({ name, sourceName }) => [name, sourceName]),
   );
@@ -242,11 +227,44 @@ async function draftRelease(
       notes: projectRemarks.filter(({ isLoss }) => !isLoss).map(({ text }) => text),
     },
   };
+  if (current) checkFrozen(volumes, release, current);
   const shared = await checkEnvironment(session, release, flags);
-  const unkept = await imageVolumeWarnings(project.workloads, built, context);
+  const unkept = volumes.frozen.values().map((text) => `with its next copy, ${text}`);
   const warnings = [
     ...projectRemarks.filter(({ text }) => !current?.content.notes?.includes(text)),
     ...[...unkept, ...remarks, ...shared].map((text) => ({ text, isLoss: true })),
   ];
   return { release, releases, remarks: warnings };
+}
+
+function describeObjects(
+  { manifests }: DevProject,
+  namespace: string,
+  live: ReleaseContent | undefined,
+): ReleaseContent["objects"] {
+  const objects = manifests.map(({ object }) => object);
+  return withInstalledHooks(normalizeObjects(objects, namespace), live?.objects ?? []);
+}
+
+function findImages(
+  { session, servers }: Pick<Target, "session" | "servers">,
+  { project, built, flags }: Deployment,
+  live: ReleaseContent | undefined,
+  context: CommandContext,
+): Promise<ResolvedImages> {
+  const isInCluster = (reference: string): Promise<boolean> =>
+    hasImage(session, reference, defaultStoreFolder(context.io.env));
+  const findPlatform = async (): Promise<string> =>
+    planReceivers(await listNodes(session)).receivers[0].platform;
+  const choice = {
+    objects: describeObjects(project, session.namespace, live),
+    built,
+    withVolumes: project.workloads.filter(keepsVolumes).flatMap((one) => one.container.image ?? []),
+    before: live?.images ?? {},
+    pull: flags.pull ?? false,
+    isInCluster,
+    // The nodes of other clusters often have their own logins, and may be unable to receive images.
+    ...(servers.length > 0 && { findPlatform }),
+  };
+  return resolveImages(choice, context);
 }

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
-import { dnsLabel } from "@sagong/compose";
+import { dnsLabel, type ProductionSettings } from "@sagong/compose";
 import { defaultDataDir } from "../../project/find-app.js";
 import {
   type DevProject,
@@ -31,7 +31,13 @@ export interface ReleaseFlags extends DeployedProjectFlags {
   readonly timeout?: number;
 }
 
-export function selectProject(flags: DeployedProjectFlags, servers: number): ProjectSelection {
+/** The settings for a project whose cluster has not been read. */
+const DRAFT: ProductionSettings = { servers: 1, released: "unknown" };
+
+export function selectProject(
+  flags: DeployedProjectFlags,
+  production: ProductionSettings = DRAFT,
+): ProjectSelection {
   const { file: paths = [], projectName, envFile: envFiles, profile: profiles = [] } = flags;
   return {
     paths,
@@ -39,18 +45,17 @@ export function selectProject(flags: DeployedProjectFlags, servers: number): Pro
     envFiles,
     profiles,
     dataDir: defaultDataDir("."),
-    production: { servers },
+    production,
     environment: flags.environment,
   };
 }
 
-/** Loads the project with the settings for this number of servers. */
 export function loadDeployedProject(
   flags: DeployedProjectFlags,
-  servers: number,
   io: Io,
+  production?: ProductionSettings,
 ): Promise<DevProject> {
-  const choice = selectProject(flags, servers);
+  const choice = selectProject(flags, production);
   // A chart has the name of its folder, and its templates may use the namespace.
   const namespace = namespaceOf(flags, flags.projectName ?? basename(projectFolder(choice)));
   return loadProject(choice, { ...io, env: { ...io.env, HELM_NAMESPACE: namespace } });
@@ -102,7 +107,7 @@ export async function knownTarget(flags: DeployedProjectFlags, io: Io): Promise<
   const project =
     name === undefined
       ? await identify(flags, io)
-      : { name, folder: projectFolder(selectProject(flags, 1)) };
+      : { name, folder: projectFolder(selectProject(flags)) };
   const namespace = namespaceOf(flags, project.name);
   const { environment } = flags;
   return {
@@ -122,8 +127,7 @@ async function identify(
 ): Promise<Pick<DevProject, "name" | "folder">> {
   try {
     return (
-      identifyComposeProject(selectProject(flags, 1), io) ??
-      (await loadDeployedProject(flags, 1, io))
+      identifyComposeProject(selectProject(flags), io) ?? (await loadDeployedProject(flags, io))
     );
   } catch (error) {
     throw new CommandError(

@@ -41,7 +41,7 @@ const ADDRESSES: Readonly<Record<string, string>> = {
 
 function load(compose: object): Promise<DevProject> {
   writeFileSync(join(folder, "compose.yaml"), JSON.stringify({ name: "shop", ...compose }));
-  return loadDeployedProject({ file: [folder] }, 1, { env: {} } as Io);
+  return loadDeployedProject({ file: [folder] }, { env: {} } as Io);
 }
 
 const objectsOf = ({ manifests }: DevProject): readonly KubeObject[] =>

@@ -10,6 +10,7 @@ import type { Node, Secret } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { quoteIfNeeded } from "@sagong/base";
+import type { ClaimMount } from "@sagong/compose";
 import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.js";
 import type { PlannedObject } from "./plan-stages.js";
 import { configId } from "./release-content.js";
@@ -17,12 +18,6 @@ import { configId } from "./release-content.js";
 interface Repository {
   readonly address: string;
   readonly password: string | undefined;
-}
-
-interface ClaimMount {
-  readonly workload: string | undefined;
-  readonly path: string;
-  readonly claim: string;
 }
 
 export function changeWarnings(
@@ -146,7 +141,7 @@ export function domainsOf(object: KubeObject): readonly string[] {
   return ((object as Ingress).spec?.rules ?? []).flatMap(({ host }) => host ?? []);
 }
 
-function claimMountsOf(object: KubeObject): readonly ClaimMount[] {
+export function claimMountsOf(object: KubeObject): readonly ClaimMount[] {
   const { containers = [], volumes = [] } = podTemplateOf(object)?.spec ?? {};
   return containers
     .flatMap(({ volumeMounts = [] }) => volumeMounts)

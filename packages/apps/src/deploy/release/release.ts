@@ -36,6 +36,8 @@ export interface ReleasedImage {
   readonly inputs?: string | undefined;
   /** Set if the image needs a login at its registry, which has it under `sentDigest`. */
   readonly isPrivate?: boolean;
+  /** The image's `VOLUME` paths, if a Compose service needs them and they could be read. */
+  readonly volumes?: readonly string[];
 }
 
 /** Number of recent releases that are kept. */

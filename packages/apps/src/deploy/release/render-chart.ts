@@ -28,7 +28,7 @@ export async function renderChart(
     ...(major > 3 ? ["--take-ownership", "--disable-openapi-validation"] : []),
     ...connectionFlags(target, flags, io),
   ];
-  return loadProject({ ...selectProject(flags, 1), helmFlags }, io);
+  return loadProject({ ...selectProject(flags), helmFlags }, io);
 }
 
 function withoutLookup(project: DevProject, cause: string): DevProject {

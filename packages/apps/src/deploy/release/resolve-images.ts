@@ -17,7 +17,8 @@ import type { CommandContext } from "@sagong/orchestrator/parts";
 import { fullName } from "../../project/build/run-builder.js";
 import type { UpdatedImage } from "../../project/build/update-image.js";
 import { imageNames, podTemplateOf } from "../../project/object-kinds.js";
-import { askRegistry } from "../images/ask-registry.js";
+import { readVolumes } from "../images/read-volumes.js";
+import { askRegistry, askRegistryForVolumes } from "../images/ask-registry.js";
 import type { ReleaseContent, ReleasedImage } from "./release.js";
 
 /** The images that the project builds, by their full names. */
@@ -26,6 +27,8 @@ export type BuiltImages = ReadonlyMap<string, UpdatedImage>;
 export interface ImageChoice {
   readonly objects: readonly KubeObject[];
   readonly built: BuiltImages;
+  /** The names of the images whose `VOLUME` paths are needed. */
+  readonly withVolumes?: readonly string[];
   /** The images of the current release. */
   readonly before: ReleaseContent["images"];
   /** Whether registries are asked again for the tags that have a digest, and new builds count. */
@@ -56,8 +59,9 @@ export async function resolveImages(
   const resolve = async (name: string): Promise<ReleasedImage> => {
     const findPlatform = hasPullSecrets(name, objects) ? undefined : choice.findPlatform;
     const isPinned = name.includes("@");
-    if (isHostImage(name) || (isPinned && !findPlatform)) return { reference: name };
     const known = Object.hasOwn(before, name) ? before[name] : undefined;
+    if (isHostImage(name) || (isPinned && !findPlatform))
+      return known?.reference === name ? known : { reference: name };
     const local = isPinned ? undefined : stored.find((image) => image.name === fullName(name));
     const isFresh = pull || isAlwaysPulled(name, objects);
     const send = ({ target: { digest } }: Pick<NamedImage, "target">): ReleasedImage =>
@@ -86,8 +90,39 @@ export async function resolveImages(
       return known ?? (local ? send(local) : { reference: name });
     }
   };
-  const entries = imageNames(objects).map(async (name) => [name, await resolve(name)] as const);
+  const addVolumes = async (name: string, image: ReleasedImage): Promise<ReleasedImage> => {
+    if (image.volumes || !choice.withVolumes?.includes(name)) return image;
+    try {
+      const volumes = await findVolumes(name, image, { store, built }, context);
+      return volumes ? { ...image, volumes } : image;
+    } catch (error) {
+      context.io.signal.throwIfAborted();
+      remarks.push(`cannot read the VOLUME paths of ${name}: ${errorText(error)}`);
+      return image;
+    }
+  };
+  const entries = imageNames(objects).map(
+    async (name) => [name, await addVolumes(name, await resolve(name))] as const,
+  );
   return { images: Object.fromEntries(await Promise.all(entries)), remarks };
+}
+
+/** Undefined for an image without a digest, whose registry has just failed. */
+async function findVolumes(
+  name: string,
+  { reference, sentDigest, isPrivate }: ReleasedImage,
+  { store, built }: { readonly store: ImageStore; readonly built: BuiltImages },
+  context: CommandContext,
+): Promise<readonly string[] | undefined> {
+  if (isHostImage(name)) return [];
+  const digest = built.get(fullName(name))?.target.digest ?? sentDigest ?? reference.split("@")[1];
+  if (digest === undefined) return undefined;
+  try {
+    return await readVolumes(name, digest, (one) => store.blobs.read(one));
+  } catch (error) {
+    if (!(error instanceof ImageError) || (sentDigest !== undefined && !isPrivate)) throw error;
+    return askRegistryForVolumes(name, digest, context);
+  }
 }
 
 /**

@@ -11,7 +11,7 @@ export async function removeFromProject(
   context: CommandContext,
 ): Promise<void> {
   const { yes = false, timeout: timeoutMs = TIMEOUT_MS, environment } = flags;
-  const selection = selectProject(flags, 1);
+  const selection = selectProject(flags);
   const folder = flags.file ? projectFolder(selection) : dirname(selection.dataDir);
   const choice = { folder, servers: [], flags, environment, yes, mayInstall: false };
   const { removeServers } = await import("./remove-servers.js"); // Few commands remove a server.

@@ -1,0 +1,111 @@
+/**
+ * Keeps the anonymous volumes of a Compose project through releases: those that a service lists, and
+ * each `VOLUME` of its image. Pure.
+ *
+ * A running copy may have such files outside of any claim, because of `x-ephemeral` or an earlier
+ * version. A claim would replace that copy and begin empty. So its service stays as it is, and a
+ * release that changes the service is refused.
+ */
+import { posix } from "node:path";
+import type { KubeObject } from "@sagong/api";
+import type { Volume } from "@sagong/api/gen/core-v1";
+import { CommandError } from "@sagong/client/session";
+import type { Workload } from "@sagong/compose";
+import { podTemplateOf } from "../../project/object-kinds.js";
+import type { Release, ReleaseContent } from "./release.js";
+import { renderRelease, templateDigestOf } from "./render-release.js";
+
+export interface VolumePlan {
+  /** The paths that get a claim, by workload. */
+  readonly keptPaths: ReadonlyMap<string, readonly string[]>;
+  /** The workloads whose pods must stay, each with the refusal of a release that replaces them. */
+  readonly frozen: ReadonlyMap<string, string>;
+}
+
+const EPHEMERAL = "add x-ephemeral: true to the service";
+
+/** A job leaves no data for a next copy. */
+export function keepsVolumes({ runs, production }: Workload): boolean {
+  return runs !== "once" && production?.isEphemeral === false;
+}
+
+/** Throws `CommandError` if copies would share a volume that Docker gives to each. */
+export function planVolumes(
+  workloads: readonly Workload[],
+  images: ReleaseContent["images"],
+  live: ReleaseContent | undefined,
+): VolumePlan {
+  const keptPaths = new Map<string, readonly string[]>();
+  const frozen = new Map<string, string>();
+  for (const workload of workloads.filter(keepsVolumes)) {
+    const { name, path: at, container, production } = workload;
+    const pod = podTemplateOf(findWorkload(live?.objects ?? [], name) ?? { metadata: {} })?.spec;
+    const [running] = pod?.containers ?? [];
+    const declared = images[container.image ?? ""]?.volumes;
+    const declaredBefore = live?.images[running?.image ?? ""]?.volumes ?? declared;
+    const paths = anonymousPaths(workload, declared ?? declaredBefore ?? []);
+    const mountedBefore = running?.volumeMounts?.toSorted(
+      (a, b) => b.mountPath.length - a.mountPath.length,
+    );
+    const unkept = paths.filter((path) => {
+      const mount = mountedBefore?.find(({ mountPath }) => isWithin(path, mountPath));
+      if (!mount) return running && declaredBefore?.map(withSlash).includes(withSlash(path));
+      return pod?.volumes?.some((one) => one.name === mount.name && isAnonymous(one));
+    });
+    if (running && !declaredBefore)
+      frozen.set(
+        name,
+        `${at} may lose files, because the VOLUME paths of ${container.image} cannot be read. Let this computer reach its registry, with docker login if it is private. To keep only named volumes, ${EPHEMERAL}`,
+      );
+    if (unkept.length > 0)
+      frozen.set(
+        name,
+        `${at} would lose the files in ${unkept.join(", ")}, which its running copy has outside of any volume. Save those that you need, and mount a named volume there. To discard them with each copy, ${EPHEMERAL}`,
+      );
+    const kept = paths.filter((path) => !unkept.includes(path));
+    if (kept.length > 0 && production?.hasSeveralCopies)
+      throw new CommandError(
+        `${at} runs several copies at once, so its anonymous volume ${kept.join(", ")} cannot be kept. To share the files, mount a named volume there. To discard them with each copy, ${EPHEMERAL}`,
+      );
+    keptPaths.set(name, kept);
+  }
+  return { keptPaths, frozen };
+}
+
+/** Throws `CommandError` if the release replaces the pods of a frozen workload. */
+export function checkFrozen({ frozen }: VolumePlan, release: Release, current: Release): void {
+  const digestIn = (one: Release, name: string): string | undefined => {
+    const objects = renderRelease(one, "").map(({ object }) => object);
+    const workload = findWorkload(objects, name);
+    return workload && templateDigestOf(podTemplateOf(workload)?.metadata);
+  };
+  const refusals = [...frozen]
+    .filter(([name]) => digestIn(release, name) !== digestIn(current, name))
+    .map(([, refusal]) => refusal);
+  if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
+}
+
+/** As in `sagong dev`, a `VOLUME` below a mount keeps its data in that mount. */
+function anonymousPaths(
+  { mounts, production }: Workload,
+  declared: readonly string[],
+): readonly string[] {
+  const listed = mounts.filter(
+    ({ storage }) => storage.kind === "direct" && isAnonymous(storage.volume),
+  );
+  const covered = [...mounts.map(({ path }) => path), ...(production?.volumeTargets ?? [])];
+  const own = [...new Set(declared.map(withSlash))].filter(
+    (path) => path !== "/" && !covered.some((one) => isWithin(path, one)),
+  );
+  return [...listed.map(({ path }) => path), ...own.map((path) => path.slice(0, -1)).toSorted()];
+}
+
+function findWorkload(objects: readonly KubeObject[], name: string): KubeObject | undefined {
+  return objects.find((one) => one.metadata.name === name && podTemplateOf(one));
+}
+
+const withSlash = (path: string): string => posix.join("/", path, "/");
+const isWithin = (path: string, folder: string): boolean =>
+  withSlash(path).startsWith(withSlash(folder));
+const isAnonymous = ({ emptyDir }: Pick<Volume, "emptyDir">): boolean =>
+  emptyDir !== undefined && !emptyDir.medium;
