@@ -57,6 +57,8 @@ const BIGINT_FIELDS = new Set([
   "leaving",
   "proposal_id",
   "lease_id",
+  "origin_id",
+  "copy_id",
 ]);
 
 /** @returns {Map<string, string>} */

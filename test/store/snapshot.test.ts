@@ -20,10 +20,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
 import { storeCluster, StoreProcess } from "../support/store-process.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
+import { retryUntil } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
 
 const OPTIONS = { timeoutMs: 10_000 } as const;
 const EVERYTHING = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
+const LIMIT_MS = 100_000;
 const LAST_REVISION = 302;
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-snapshot-"));
@@ -51,7 +53,7 @@ describe("a snapshot file", () => {
   it("restores all data to three members, and recovers the store after two members are lost", async () => {
     const members = await storeCluster(join(dir, "restored"), { count: 3 });
     running.push(...members);
-    await Promise.all(members.map(restore));
+    await Promise.all(members.map((member) => restore(member)));
     await Promise.all(members.map((member) => member.start()));
     for (const { endpoint } of members) {
       expect(await withChannel(endpoint, stateOf)).toEqual(saved);
@@ -73,6 +75,36 @@ describe("a snapshot file", () => {
     // The restored member stays a separate cluster, even with its old flags.
     await survivor.start();
     expect(await withChannel(survivor.endpoint, keysOf)).toContain("alone");
+  });
+
+  it("keeps a member out that was restored from another file, or by an earlier restore", async () => {
+    const members = await storeCluster(join(dir, "mixed"), { count: 3 });
+    running.push(...members);
+    const [first, second, odd] = members;
+    if (!first || !second || !odd) throw new Error("no member");
+    const restart = async (member: StoreProcess, from: string): Promise<void> => {
+      await member.end("SIGKILL");
+      rmSync(member.dataDir, { recursive: true, force: true });
+      await restore(member, from);
+      await member.start();
+    };
+    const expectRefusal = (why: string): Promise<void> =>
+      retryUntil("a member is refused", LIMIT_MS, async () => {
+        for (const { output } of members) expect(output).toContain(why);
+      });
+    await Promise.all([first, second].map((member) => restart(member, file)));
+    await withChannel(first.endpoint, (channel) => put(channel, "later", 1));
+    const later = join(dir, "later.db");
+    await sagong("snapshot", "save", later, "--endpoints", first.endpoint);
+    await restart(odd, later);
+    await expectRefusal("do not come from the same takeover, snapshot");
+    await restart(odd, file);
+    expect(await withChannel(odd.endpoint, keysOf)).toContain("later");
+
+    await Promise.all([first, second].map((member) => member.end("SIGKILL")));
+    await Promise.all([first, second].map((member) => restart(member, file)));
+    await expectRefusal("was taken over or restored twice");
+    expect(await withChannel(first.endpoint, stateOf)).toEqual(saved);
   });
 
   const [etcd, etcdctl] = [findTool("etcd"), findTool("etcdctl")];
@@ -131,11 +163,11 @@ async function keysOf(channel: Channel): Promise<string[]> {
   return kvs.map(({ key }) => decodeUtf8(key));
 }
 
-async function restore({ name, flags }: StoreProcess): Promise<void> {
+async function restore({ name, flags }: StoreProcess, from = file): Promise<void> {
   const settings = ["name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"].map(
     (flag) => `--${flag}=${flags[flag]}`,
   );
-  const { code, stderr } = await sagong("snapshot", "restore", file, ...settings);
+  const { code, stderr } = await sagong("snapshot", "restore", from, ...settings);
   if (code !== 0) throw new Error(`${name}: ${stderr}`);
 }
 

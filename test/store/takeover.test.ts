@@ -1,20 +1,22 @@
 /** The store starts on the data directories of a real etcd: the one on the PATH. */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { watch } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { crc32c } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { SAGONG } from "../support/sagong-program.js";
 import { spawnDaemon } from "../support/spawn-daemon.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool, run } from "../support/tools.js";
+import { findRelease, findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
 const etcd = findTool("etcd") ?? "";
 const etcdctl = findTool("etcdctl") ?? "";
+const unfenced = findRelease("63f924d5c");
 const POLL_MS = 200;
 const LIMIT_MS = 200_000;
 /** The leader compares the members' data often. */
@@ -75,7 +77,76 @@ describe.skipIf(!etcd || !etcdctl)("a takeover", () => {
     expect(await ask(members, `lease timetolive --keys ${lease}`)).toMatch(/TTL\(900s\).*leased/);
     await ask(members, "auth enable");
     expect(await ask(members, "get leased --user=root:secret")).toBe("leased\n1\n");
+    await Promise.all(members.map((member) => member.end("SIGKILL")));
+    for (const member of members) await expectEtcdToRefuse(member);
     expect(members.map(sumEtcdFiles)).toEqual(sums);
+  });
+
+  it("keeps apart two takeovers of one etcd, until the old member is filled again", async () => {
+    members = await storeCluster(dir, { count: 3 });
+    const [first, second, old] = members;
+    if (!first || !second || !old) throw new Error("no member");
+    const both = [first, second];
+    await startEtcd(members);
+    await ask(members, "put common 1");
+    await Promise.all(members.map((member) => stopEtcd(member, "SIGTERM")));
+    // Alone, a member gets no write, so etcd may come back.
+    await first.start();
+    await first.end("SIGKILL");
+    expect(readdirSync(first.dataDir)).toEqual(["member"]);
+    await Promise.all(members.map((member) => member.start()));
+    await ask([old], "put first-takeover 1");
+    await Promise.all(members.map((member) => member.end("SIGKILL")));
+    for (const member of both) giveBack(member);
+    await startEtcd(both);
+    await ask(both, "put etcd-again 1");
+    await Promise.all(both.map((member) => stopEtcd(member, "SIGTERM")));
+    for (const { dataDir } of both) rmSync(join(dataDir, "member/sagong"), { recursive: true });
+    await Promise.all([first.start(), old.start()]);
+    await Promise.all([first, old].map(waitForRefusal));
+    await second.start();
+    await ask(both, "put second-takeover 1");
+    const keys = "common\n\netcd-again\n\nsecond-takeover\n\n";
+    expect(await ask(both, "get --from-key a --keys-only")).toBe(keys);
+    expect(old.output).not.toContain("stream to a peer is up");
+    await old.end("SIGKILL");
+    rmSync(old.dataDir, { recursive: true });
+    await old.start(["--initial-cluster-state=existing"]);
+    expect(await ask([old], "get --from-key a --keys-only")).toBe(keys);
+    await old.end("SIGKILL");
+    await expectEtcdToRefuse(old);
+  });
+
+  it.skipIf(!unfenced)("protects the directories of 0.3.0 after a rolling upgrade", async () => {
+    members = await storeCluster(dir, { count: 3 });
+    await startEtcd(members);
+    await Promise.all(members.map((member) => stopEtcd(member, "SIGTERM")));
+    for (const member of members) member.program = unfenced ?? "";
+    await Promise.all(members.map((member) => member.start()));
+    for (const member of members) {
+      await member.end("SIGTERM");
+      // 0.3.0's guide allowed this.
+      if (member === members[0]) {
+        for (const name of ["snap", "wal"])
+          rmSync(join(member.dataDir, "member", name), { recursive: true });
+      }
+      member.program = SAGONG;
+      await member.start();
+      await ask([member], `put ${member.name} 1`);
+    }
+    await Promise.all(members.map((member) => member.end("SIGKILL")));
+    for (const member of members) await expectEtcdToRefuse(member);
+  });
+
+  it("keeps etcd off a new directory of the program that is called etcd", async () => {
+    members = await storeCluster(dir, { count: 1 });
+    const [member] = members;
+    if (!member) throw new Error("no member");
+    symlinkSync(SAGONG, join(dir, "etcd"));
+    running.set(member, spawnDaemon(join(dir, "etcd"), flagsOf(member)));
+    await ask(members, "put a 1");
+    await stopEtcd(member, "SIGKILL");
+    await expectEtcdToRefuse(member);
   });
 
   it("refuses while etcd runs, takes a restored directory, and refuses after etcd ran again", async () => {
@@ -103,18 +174,38 @@ describe.skipIf(!etcd || !etcdctl)("a takeover", () => {
     expect(await ask([restored], "get a")).toBe("a\n1\n");
     expect(await ask([restored], "member list")).toMatch(/^[^\n]+\n$/);
     await restored.end("SIGTERM");
+    await expectEtcdToRefuse(restored);
+    giveBack(restored);
     await startEtcd([restored]);
+    expect(await ask([restored], "get a")).toBe("a\n1\n");
     await stopEtcd(restored, "SIGTERM");
     await expect(restored.start()).rejects.toThrow("etcd has run on it after the takeover");
   });
 });
 
 async function startEtcd(some: readonly StoreProcess[]): Promise<void> {
-  for (const member of some) {
-    const flags = Object.entries(member.flags).map(([name, value]) => `--${name}=${value}`);
-    running.set(member, spawnDaemon(etcd, flags));
-  }
+  for (const member of some) running.set(member, spawnDaemon(etcd, flagsOf(member)));
   await ask(some, "endpoint health");
+}
+
+function flagsOf({ flags }: StoreProcess): string[] {
+  return Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+}
+
+async function expectEtcdToRefuse(member: StoreProcess): Promise<void> {
+  const { code, stderr } = await run(etcd, flagsOf(member));
+  expect(stderr).toContain("invalid datadir");
+  expect(code).toBe(1);
+}
+
+function giveBack({ dataDir }: StoreProcess): void {
+  rmSync(join(dataDir, "proxy"));
+}
+
+function waitForRefusal(member: StoreProcess): Promise<void> {
+  return retryUntil(`${member.name} refuses a peer`, LIMIT_MS, async () => {
+    expect(member.output).toContain("the members have different histories");
+  });
 }
 
 async function stopEtcd(member: StoreProcess, signal: NodeJS.Signals): Promise<void> {

@@ -22,7 +22,7 @@ export {
 export { MemoryLogStorage } from "./storage/memory-log-storage.js";
 // Transport to peers
 export { type PeerTraffic, RpcTransport } from "./transport/rpc-transport.js";
-export type { PeerAddress, Transport } from "./transport/transport.js";
+export type { PeerAddress, PeerCheck, Transport } from "./transport/transport.js";
 // The content of an entry
 export { encodeProposals, proposalsOf } from "./core/proposal-batch.js";
 export { encodeChange, type MemberChange, readChange } from "./core/configuration-change.js";

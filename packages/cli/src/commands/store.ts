@@ -42,8 +42,7 @@ export async function storeCommand(args: readonly string[], io: Io): Promise<num
     printError(io, `sagong store: ${NO_GRPC_PROXY}`);
     return EXIT_USAGE;
   }
-  const isCalledEtcd = parse(io.program.at(-1) ?? "").name === "etcd";
-  const loaded = await loadStoreSettings(args, io.env, isCalledEtcd ? ETCD_DEFAULTS : {});
+  const loaded = await loadStoreSettings(args, io.env, isCalledEtcd(io) ? ETCD_DEFAULTS : {});
   switch (loaded.kind) {
     case "help":
       io.out(styleHelp(storeHelp(), styleOf(io)));
@@ -59,6 +58,10 @@ export async function storeCommand(args: readonly string[], io: Io): Promise<num
     case "config":
       return await run(loaded.config, loaded.warnings, io);
   }
+}
+
+function isCalledEtcd({ program }: Io): boolean {
+  return parse(program.at(-1) ?? "").name === "etcd";
 }
 
 const SYSTEMD_WAITS =
@@ -88,6 +91,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
       logger,
       randomSeed: randomSeed(),
       signal,
+      replacesEtcd: isCalledEtcd(io),
       acceptWebsocket: async (request, options) => {
         const { acceptWebsocket } = await import("@sagong/client/streaming");
         return await acceptWebsocket(request, options);

@@ -10,11 +10,12 @@
  */
 import type { Clock, Logger } from "@sagong/base";
 import { matchLogWithState } from "@sagong/raft";
-import { recordSingleMember, readRecordedIdentity } from "../cluster/data-dir.js";
-import { idText } from "../cluster/identity.js";
+import { readRecordedIdentity, recordHistory, recordSingleMember } from "../cluster/data-dir.js";
+import { idText, randomId } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { MemberDisk } from "../disk/member-disk.js";
+import { History } from "../gen/store.js";
 import { openState } from "../state/open-state.js";
 
 interface ForceOptions {
@@ -46,6 +47,8 @@ export async function forceNewCluster(
     onFsync: () => {},
   });
   try {
+    // First, so that the old cluster refuses this member after a crash at any later step.
+    await recordHistory(disk, History.create({ originId: randomId() }));
     const { entries } = await matchLogWithState({ storage: log, stateMachine: machine });
     machine.apply(entries);
     while (machine.isPaused) machine.resume();
@@ -55,14 +58,11 @@ export async function forceNewCluster(
     // Until the membership changes, the flags define the peer URLs.
     const peerUrls = identity.isSettled ? self.peerUrls : config.initialAdvertisePeerUrls;
     await recordSingleMember(disk, { ...self, peerUrls });
-    logger.warn(
-      "this member is a separate cluster now; move the folders of the other members aside before you start them",
-      {
-        member: idText(identity.memberId),
-        others: identity.members.length - 1,
-        appliedIndex: index,
-      },
-    );
+    logger.warn("this member is a separate cluster now, and refuses its former peers", {
+      member: idText(identity.memberId),
+      others: identity.members.length - 1,
+      appliedIndex: index,
+    });
   } finally {
     await log.close();
     await medium.close();

@@ -5,6 +5,7 @@
  *
  *     backup ──complete?──▶ <data-dir>.restoring ──all on disk──▶ <data-dir>
  */
+import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Clock } from "@sagong/base";
@@ -12,15 +13,15 @@ import { renamePath, syncFolder } from "@sagong/base/real";
 import type { Entry, HardState } from "@sagong/raft";
 import { AuthRecords } from "../auth/auth-records.js";
 import type { StateMedium } from "../backend/state-medium.js";
-import { claimDataDir } from "../cluster/data-dir.js";
-import { type ClusterIdentity, deriveIdentity } from "../cluster/identity.js";
+import { claimDataDir, recordHistory } from "../cluster/data-dir.js";
+import { type ClusterIdentity, deriveIdentity, randomId } from "../cluster/identity.js";
 import { Membership } from "../cluster/membership.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import type { FollowState } from "../gen/follow.js";
 import type { Member } from "../gen/rpc.js";
-import { AppliedMark, LeaseRecord } from "../gen/store.js";
+import { AppliedMark, History, LeaseRecord } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
 import { APPLIED_MARK_KEY, leaseKey } from "../mvcc/backend.js";
 import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.js";
@@ -56,6 +57,7 @@ export interface RestoreResult {
 /** A member's place in its Raft group. */
 export interface MemberStart {
   readonly identity: ClusterIdentity;
+  readonly history: History;
   /** Set if the cluster goes on from an etcd. Otherwise, `identity` defines the members. */
   readonly group?: { readonly members: readonly Member[]; readonly removed: readonly bigint[] };
   /** The last entry that the state includes. */
@@ -87,7 +89,7 @@ export async function restoreMember(
   contents: StoreContents,
   options: RestoreOptions,
 ): Promise<RestoreResult> {
-  for (const versions = contents.versions(); !versions.next().done;);
+  const originId = hashContents(contents, options.bumpRevision);
   // Removes a trailing slash, which a shell may have added.
   const dataDir = resolve(options.config.dataDir);
   const place = `${dataDir}.restoring`;
@@ -97,7 +99,8 @@ export async function restoreMember(
       ...deriveIdentity(options.config),
       isSettled: options.keepsIdentity ?? false,
     };
-    const start = { ...NEW_LOG, identity };
+    const copies = [{ memberId: identity.memberId, copyId: randomId() }];
+    const start = { ...NEW_LOG, identity, history: History.create({ originId, copies }) };
     const restored = await writeMemberData(nodeMemberDisk(place), contents, { ...options, start });
     await renamePath(place, dataDir);
     await syncFolder(dirname(dataDir));
@@ -133,10 +136,29 @@ export async function writeMemberData(
     await log.append({ hardState });
     await log.close();
     await claimDataDir(disk, { identity, isEmpty: true });
+    await recordHistory(disk, start.history);
     return restored;
   } finally {
     await medium.close();
   }
+}
+
+/** Returns the same number on each member that is restored from the same backup. */
+function hashContents(contents: StoreContents, bumpRevision: number): bigint {
+  const hash = createHash("sha256");
+  const versions = contents.versions();
+  let next = versions.next();
+  for (; !next.done; next = versions.next()) {
+    const { key, modRevision, lease, value } = next.value.version;
+    hash.update(`${modRevision} ${lease} ${value.length} ${key}`).update(value);
+  }
+  const leases = contents
+    .leases()
+    .map(({ id }) => id)
+    .toSorted((a, b) => (a < b ? -1 : 1));
+  const authRevision = contents.authState()?.revision;
+  hash.update([next.value, bumpRevision, contents.compactRevision, authRevision, ...leases].join());
+  return hash.digest().readBigUInt64BE();
 }
 
 async function writeState(

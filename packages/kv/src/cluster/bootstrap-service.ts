@@ -14,6 +14,7 @@ import {
 import { BootstrapRequest, BootstrapResponse } from "../gen/store.js";
 import type { BootstrapAnswer } from "./decide-bootstrap.js";
 import { type ClusterIdentity, idText } from "./identity.js";
+import type { MemberHistory } from "./member-history.js";
 
 const BootstrapService: {
   readonly name: string;
@@ -40,6 +41,7 @@ interface BootstrapState {
   readonly knowsMember: (memberId: bigint) => boolean;
   /** Whether the member was removed and is no longer needed (membership.ts). */
   readonly mayLeave: (memberId: bigint) => boolean;
+  readonly history?: Pick<MemberHistory, "current"> | undefined;
 }
 
 export function createBootstrapService(
@@ -61,6 +63,7 @@ export function createBootstrapService(
         ...witness.handleRejoin(memberId),
         knowsMember: witness.knowsMember(memberId),
         removed: witness.mayLeave(memberId),
+        history: witness.history?.current,
       };
     },
   });
@@ -77,8 +80,8 @@ export async function queryBootstrap(
     const answer = await channel.unary(ask, { clusterId, memberId }, options);
     if (answer.isNew) return { kind: "new" };
     if (answer.removed) return { kind: "removed" };
-    const { term, lastTerm, lastIndex, knowsMember } = answer;
-    return { kind: "begun", point: { term, lastTerm, lastIndex }, knowsMember };
+    const { term, lastTerm, lastIndex, knowsMember, history } = answer;
+    return { kind: "begun", point: { term, lastTerm, lastIndex }, knowsMember, history };
   } catch (error) {
     // channel.unary rejects only with this type.
     const { code, message } = error as RpcError;

@@ -18,8 +18,14 @@ import { DataDirError } from "../disk/data-dir-error.js";
 import { StoreError } from "../errors/store-error.js";
 import type { Gate } from "../rpc/gate-calls.js";
 import { queryBootstrap } from "./bootstrap-service.js";
-import { type BootstrapAnswer, type BootstrapInput, decideBootstrap } from "./decide-bootstrap.js";
+import {
+  type BootstrapAnswer,
+  type BootstrapInput,
+  commonHistory,
+  decideBootstrap,
+} from "./decide-bootstrap.js";
 import type { ClusterIdentity, MemberIdentity } from "./identity.js";
+import type { MemberHistory } from "./member-history.js";
 
 interface BootstrapOptions {
   readonly identity: ClusterIdentity;
@@ -28,6 +34,7 @@ interface BootstrapOptions {
   /** The data directory, for messages. */
   readonly root: string;
   readonly connectPeer: (peer: MemberIdentity) => Channel | undefined;
+  readonly history?: Pick<MemberHistory, "adopt"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   /**
@@ -166,7 +173,9 @@ export class Bootstrap implements Gate {
     this.#end();
     if (decision.kind === "refuse") return this.#refuseDataDir();
     if (decision.kind === "leave") return this.#options.onRemoved();
+    const history = commonHistory(this.#answers);
     this.#tasks.run("admit", async () => {
+      if (history) await this.#options.history?.adopt(history);
       await this.#options.onAdmitted(decision.point);
       this.#isAdmitted = true;
       this.#open();

@@ -8,6 +8,7 @@ import type { LogPosition } from "@sagong/raft";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { MemberDisk } from "../disk/member-disk.js";
+import { History } from "../gen/store.js";
 import { type ClusterIdentity, deriveIdentity, idText, type MemberIdentity } from "./identity.js";
 
 /**
@@ -50,10 +51,21 @@ export async function readRecordedIdentity(disk: MemberDisk): Promise<ClusterIde
  * missing data, so a rejoin point is dropped.
  */
 export async function recordSingleMember(disk: MemberDisk, self: MemberIdentity): Promise<void> {
-  const recorded = assertDefined(await readIdentity(disk), "a member that is there has its record");
-  const { version, clusterId, memberId } = recorded;
-  const members = [toMemberRecord(self)];
-  await write(disk, { version, clusterId, memberId, members, isSettled: true });
+  await update(disk, {
+    members: [toMemberRecord(self)],
+    isSettled: true,
+    rejoinPoint: undefined,
+    isRefused: undefined,
+  });
+}
+
+/** Returns the empty history if none is recorded. */
+export async function readHistory(disk: MemberDisk): Promise<History> {
+  return History.decode(Buffer.from((await readIdentity(disk))?.history ?? "", "base64"));
+}
+
+export async function recordHistory(disk: MemberDisk, history: History): Promise<void> {
+  await update(disk, { history: Buffer.from(History.encode(history)).toString("base64") });
 }
 
 /** Whether the directory belongs to a member that was started before and not refused. */
@@ -69,8 +81,7 @@ export async function recordMembers(
   disk: MemberDisk,
   members: readonly MemberIdentity[],
 ): Promise<void> {
-  const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
-  await write(disk, { ...recorded, members: members.map(toMemberRecord), isSettled: true });
+  await update(disk, { members: members.map(toMemberRecord), isSettled: true });
 }
 
 /**
@@ -103,8 +114,7 @@ export async function claimDataDir(
  * the member list.
  */
 export async function recordRefusal(disk: MemberDisk): Promise<void> {
-  const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
-  await write(disk, { ...recorded, isRefused: true });
+  await update(disk, { isRefused: true });
 }
 
 /**
@@ -122,8 +132,22 @@ export async function readRefusedIdentity(
 
 /** Resolves when `point` is on disk, so that every later start finds it (raft/core/rejoin-after-disk-loss.ts). */
 export async function recordRejoinPoint(disk: MemberDisk, rejoinPoint: LogPosition): Promise<void> {
-  const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
-  await write(disk, { ...recorded, rejoinPoint });
+  await update(disk, { rejoinPoint });
+}
+
+/** The last update of each record. */
+const updates = new WeakMap<MemberDisk, Promise<void>>();
+
+/** Updates run in the order of their calls, so that none undoes another. */
+function update(disk: MemberDisk, fields: Partial<IdentityRecord>): Promise<void> {
+  const run = async (): Promise<void> => {
+    const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
+    await write(disk, { ...recorded, ...fields });
+  };
+  // The caller of an earlier update gets its error.
+  const done = updates.get(disk)?.then(run, run) ?? run();
+  updates.set(disk, done);
+  return done;
 }
 
 async function write(disk: MemberDisk, record: IdentityRecord): Promise<void> {
@@ -140,11 +164,13 @@ interface IdentityRecord {
     readonly peerUrls: readonly string[];
   }[];
   /** The rejoin point of a member that has come back without its data. */
-  readonly rejoinPoint?: LogPosition;
+  readonly rejoinPoint?: LogPosition | undefined;
+  /** The message `History`, in base64. */
+  readonly history?: string;
   /** The cluster's members have been added, removed or moved, so the flags no longer describe them. */
   readonly isSettled?: boolean;
   /** The member has no data but had taken part before. It waits for a decision of its operator. */
-  readonly isRefused?: boolean;
+  readonly isRefused?: boolean | undefined;
 }
 
 type MemberRecord = IdentityRecord["members"][number];
@@ -223,6 +249,7 @@ function isIdentityRecord(value: unknown): value is IdentityRecord {
   if (!("version" in value) || value.version !== 1) return false;
   if (!("clusterId" in value) || !isIdText(value.clusterId)) return false;
   if (!("memberId" in value) || !isIdText(value.memberId)) return false;
+  if ("history" in value && typeof value.history !== "string") return false;
   if ("rejoinPoint" in value && !isLogPoint(value.rejoinPoint)) return false;
   return "members" in value && Array.isArray(value.members) && value.members.every(isMemberRecord);
 }

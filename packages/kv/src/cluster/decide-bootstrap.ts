@@ -21,11 +21,14 @@
  * B6 once there has been an election, B1 and B2 need a second answer of every member, to a question
  *    that was sent after all first answers. The point covers both rounds. A leader may commit an entry
  *    after one member's answer, and lose it in a crash before its own answer.
+ * B7 the member takes the history of the others (history.ts), and waits while they have different ones.
  *
  * This check cannot recognise one case: a majority has no data (some members were emptied, others
  * never started), and the members with data are silent. That looks like a new group.
  */
 import { furthestLogPoint, type LogPosition, majorityOf } from "@sagong/raft";
+import type { History } from "../gen/store.js";
+import { EMPTY_HISTORY, findConflict, mergeHistories } from "./history.js";
 
 export type BootstrapAnswer =
   /** The peer gave no usable answer. `why` is used in messages. */
@@ -39,6 +42,8 @@ export type BootstrapAnswer =
       readonly point: LogPosition;
       /** The member that asks has published client URLs before. */
       readonly knowsMember: boolean;
+      /** Missing in the answer of an older release. */
+      readonly history?: History | undefined;
     };
 
 export interface BootstrapInput {
@@ -84,6 +89,12 @@ export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
     return { kind: "wait", for: silent.join(", ") };
   }
   if (isKnown && !mayHaveBegun) return { kind: "refuse" };
+  if (commonHistory(answers) === undefined) {
+    return {
+      kind: "wait",
+      for: "the other members, which have different histories: see their logs",
+    };
+  }
   if (answers.size === 1) {
     return { kind: "begin", point: { term: point.term, lastTerm: 0, lastIndex: 0 } };
   }
@@ -93,4 +104,16 @@ export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
     kind: "wait",
     for: `the data of ${majority - points.length} more members: only ${points.length} of ${answers.size + 1} have theirs`,
   };
+}
+
+/** Returns undefined if the members that have data refuse each other. */
+export function commonHistory(answers: BootstrapInput["answers"]): History | undefined {
+  let common: History | undefined;
+  for (const answer of answers.values()) {
+    if (answer.kind !== "begun") continue;
+    const { history = EMPTY_HISTORY } = answer;
+    if (common && findConflict(common, history) !== undefined) return undefined;
+    common = common ? mergeHistories(common, history) : history;
+  }
+  return common ?? EMPTY_HISTORY;
 }

@@ -4,7 +4,7 @@
  * its sorted peer URLs and the cluster token. The cluster's id follows from its members' ids in
  * ascending order. An https URL counts as http, so a cluster keeps its ids when it changes to TLS.
  */
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import type { StoreConfig } from "../config/store-config.js";
 
 export interface MemberIdentity {
@@ -57,6 +57,10 @@ function clusterIdOf(members: readonly MemberIdentity[]): bigint {
 
 function hashToId(bytes: Buffer): bigint {
   return createHash("sha1").update(bytes).digest().readBigUInt64BE(0);
+}
+
+export function randomId(): bigint {
+  return randomBytes(8).readBigUInt64BE();
 }
 
 /** Formats an id like etcd: hexadecimal without leading zeros. */

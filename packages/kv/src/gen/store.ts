@@ -1157,6 +1157,7 @@ export interface BootstrapResponse {
   readonly lastIndex: number;
   readonly knowsMember: boolean;
   readonly removed: boolean;
+  readonly history: History | undefined;
 }
 
 function createBootstrapResponse(fields: Partial<BootstrapResponse> = {}): BootstrapResponse {
@@ -1167,6 +1168,7 @@ function createBootstrapResponse(fields: Partial<BootstrapResponse> = {}): Boots
     lastIndex: fields.lastIndex ?? 0,
     knowsMember: fields.knowsMember ?? false,
     removed: fields.removed ?? false,
+    history: fields.history,
   };
 }
 
@@ -1177,6 +1179,7 @@ function writeBootstrapResponse(message: BootstrapResponse, writer: Writer): voi
   if (message.lastIndex !== 0) { writer.uint32(32); writer.uint64(message.lastIndex); }
   if (message.knowsMember) { writer.uint32(40); writer.bool(message.knowsMember); }
   if (message.removed) { writer.uint32(48); writer.bool(message.removed); }
+  if (message.history !== undefined) { writer.uint32(58); writer.message(History, message.history); }
 }
 
 function readBootstrapResponse(reader: Reader, end: number): BootstrapResponse {
@@ -1186,6 +1189,7 @@ function readBootstrapResponse(reader: Reader, end: number): BootstrapResponse {
   let lastIndex_: number = 0;
   let knowsMember_: boolean = false;
   let removed_: boolean = false;
+  let history_: History | undefined = undefined;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -1195,16 +1199,106 @@ function readBootstrapResponse(reader: Reader, end: number): BootstrapResponse {
       case 32: lastIndex_ = reader.uint64(); break;
       case 40: knowsMember_ = reader.bool(); break;
       case 48: removed_ = reader.bool(); break;
+      case 58: history_ = reader.message(History); break;
       default: reader.skip(tag);
     }
   }
-  return { isNew: isNew_, term: term_, lastTerm: lastTerm_, lastIndex: lastIndex_, knowsMember: knowsMember_, removed: removed_ };
+  return { isNew: isNew_, term: term_, lastTerm: lastTerm_, lastIndex: lastIndex_, knowsMember: knowsMember_, removed: removed_, history: history_ };
 }
 
 export const BootstrapResponse: MessageType<BootstrapResponse> = messageType("sagong.store.BootstrapResponse", {
   create: createBootstrapResponse,
   write: writeBootstrapResponse,
   read: readBootstrapResponse,
+});
+
+export interface History {
+  readonly originId: bigint;
+  readonly copies: readonly FounderCopy[];
+  readonly quorum: number;
+  readonly etcdLastTerm: number;
+  readonly etcdCommitTerm: number;
+}
+
+function createHistory(fields: Partial<History> = {}): History {
+  return {
+    originId: fields.originId ?? 0n,
+    copies: fields.copies ?? [],
+    quorum: fields.quorum ?? 0,
+    etcdLastTerm: fields.etcdLastTerm ?? 0,
+    etcdCommitTerm: fields.etcdCommitTerm ?? 0,
+  };
+}
+
+function writeHistory(message: History, writer: Writer): void {
+  if (message.originId !== 0n) { writer.uint32(8); writer.uint64Big(message.originId); }
+  for (const item of message.copies) { writer.uint32(18); writer.message(FounderCopy, item); }
+  if (message.quorum !== 0) { writer.uint32(24); writer.uint32(message.quorum); }
+  if (message.etcdLastTerm !== 0) { writer.uint32(32); writer.uint64(message.etcdLastTerm); }
+  if (message.etcdCommitTerm !== 0) { writer.uint32(40); writer.uint64(message.etcdCommitTerm); }
+}
+
+function readHistory(reader: Reader, end: number): History {
+  let originId_: bigint = 0n;
+  const copies_: FounderCopy[] = [];
+  let quorum_: number = 0;
+  let etcdLastTerm_: number = 0;
+  let etcdCommitTerm_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: originId_ = reader.uint64Big(); break;
+      case 18: copies_.push(reader.message(FounderCopy)); break;
+      case 24: quorum_ = reader.uint32(); break;
+      case 32: etcdLastTerm_ = reader.uint64(); break;
+      case 40: etcdCommitTerm_ = reader.uint64(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { originId: originId_, copies: copies_, quorum: quorum_, etcdLastTerm: etcdLastTerm_, etcdCommitTerm: etcdCommitTerm_ };
+}
+
+export const History: MessageType<History> = messageType("sagong.store.History", {
+  create: createHistory,
+  write: writeHistory,
+  read: readHistory,
+});
+
+export interface FounderCopy {
+  readonly memberId: bigint;
+  readonly copyId: bigint;
+}
+
+function createFounderCopy(fields: Partial<FounderCopy> = {}): FounderCopy {
+  return {
+    memberId: fields.memberId ?? 0n,
+    copyId: fields.copyId ?? 0n,
+  };
+}
+
+function writeFounderCopy(message: FounderCopy, writer: Writer): void {
+  if (message.memberId !== 0n) { writer.uint32(8); writer.uint64Big(message.memberId); }
+  if (message.copyId !== 0n) { writer.uint32(16); writer.uint64Big(message.copyId); }
+}
+
+function readFounderCopy(reader: Reader, end: number): FounderCopy {
+  let memberId_: bigint = 0n;
+  let copyId_: bigint = 0n;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: memberId_ = reader.uint64Big(); break;
+      case 16: copyId_ = reader.uint64Big(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { memberId: memberId_, copyId: copyId_ };
+}
+
+export const FounderCopy: MessageType<FounderCopy> = messageType("sagong.store.FounderCopy", {
+  create: createFounderCopy,
+  write: writeFounderCopy,
+  read: readFounderCopy,
 });
 
 export interface SpaceRequest {

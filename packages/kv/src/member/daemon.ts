@@ -20,9 +20,12 @@ import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
 import { readJwtKeys } from "../authentication/jwt-keys.js";
 import { type NameService, withDiscoveredMembers } from "../cluster/discover-members.js";
+import { FROM_ETCD } from "../cluster/history.js";
 import { type ClusterIdentity, idText } from "../cluster/identity.js";
+import { MemberHistory } from "../cluster/member-history.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { hasEphemeralPort, type StoreUrl } from "../config/store-url.js";
+import { fenceEtcd } from "../disk/etcd-fence.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { holdsEtcdFiles, nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.js";
 import type { EtcdSource } from "../follow/etcd-source.js";
@@ -56,6 +59,8 @@ export interface StoreDependencies {
   readonly acceptWebsocket?: AcceptSocket;
   /** Resolves names for `discoverySrv`. Default: the system's resolver. */
   readonly names?: NameService;
+  /** Whether the member runs in etcd's place, so that etcd may be started on its directory by mistake. */
+  readonly replacesEtcd?: boolean;
 }
 
 export interface RunningStore {
@@ -119,6 +124,7 @@ class Store implements RunningStore {
   #logger: Logger;
   readonly #randomSeed: number;
   readonly #disk: MemberDisk;
+  readonly #history: MemberHistory;
   readonly #heapBytes: number;
   readonly #memoryBytes: number;
   readonly #signal: AbortSignal | undefined;
@@ -149,6 +155,13 @@ class Store implements RunningStore {
     this.#acceptWebsocket = dependencies.acceptWebsocket;
     this.#randomSeed = randomSeed;
     this.#disk = disk;
+    this.#history = new MemberHistory(disk, ({ originId }) => {
+      if (dependencies.disk) return undefined;
+      // Release 0.3.0 recorded no origin.
+      const isFromEtcd =
+        originId === FROM_ETCD || existsSync(join(disk.root, "member", TAKEOVER_FOLDER));
+      return isFromEtcd || dependencies.replacesEtcd ? fenceEtcd(disk.root) : undefined;
+    });
     this.#heapBytes = dependencies.heapBytes ?? heapLimitBytes();
     this.#memoryBytes =
       dependencies.memoryBytes ??
@@ -200,12 +213,13 @@ class Store implements RunningStore {
     const identity = await findIdentity(disk, { ...peers, signal: this.#signal });
     const logger = this.#logger.with({ member: idText(identity.memberId) });
     this.#logger = logger;
-    const transport = createRaftTransport(identity, { ...peers, logger });
+    const transport = createRaftTransport(identity, { ...peers, logger }, this.#history);
     this.#jobThread = new WorkerJobThread(clock, logger);
     const member = await startMember(config, {
       identity,
       disk,
       transport,
+      history: this.#history,
       connectPeer: (peer) => connectPeer(peer, peers),
       clock,
       logger,

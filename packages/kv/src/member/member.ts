@@ -81,6 +81,7 @@ export async function startMember(
   const open: (() => Promise<void>)[] = [() => state.medium.close()];
   try {
     checkFollowFlag(config, { ...state, identity, logger });
+    await surroundings.history?.load();
     const clientUse = new ClientActivity(clock);
     const { isIdle = () => clientUse.isIdle } = surroundings;
     const awaitsAdmission = isNew(state) && identity.members.length > 1;
@@ -169,10 +170,12 @@ function withBootstrapGate(
   parts: MemberParts,
   {
     identity,
+    history,
     bootstrap,
     raft,
     state,
-  }: Pick<RunningMember, "raft" | "state" | "bootstrap"> & Pick<MemberDependencies, "identity">,
+  }: Pick<RunningMember, "raft" | "state" | "bootstrap"> &
+    Pick<MemberDependencies, "identity" | "history">,
 ): MemberParts {
   const witness = createBootstrapService(identity, {
     isNew: (asking) => {
@@ -183,6 +186,7 @@ function withBootstrapGate(
     handleRejoin: (id) => raft.handleRejoin(id),
     knowsMember: (id) => state.membership.hasPublished(id),
     mayLeave: (id) => state.membership.mayLeave(id),
+    history,
   });
   const peerServices = [...parts.peerServices, witness];
   if (!bootstrap) return { ...parts, peerServices };

@@ -3,7 +3,7 @@
  * the peers know.
  */
 import type { Clock, Logger } from "@sagong/base";
-import { RpcTransport } from "@sagong/raft";
+import { type PeerCheck, RpcTransport } from "@sagong/raft";
 import { type Channel, createChannel } from "@sagong/rpc";
 import { forceNewCluster } from "../backup/force-new-cluster.js";
 import { hasIdentity, identityOf } from "../cluster/data-dir.js";
@@ -38,6 +38,7 @@ export function connectPeer(
 export function createRaftTransport(
   { clusterId, memberId, members }: ClusterIdentity,
   { config, tls, clock, logger }: PeerTransportOptions,
+  check?: PeerCheck,
 ): RpcTransport {
   // checkStoreConfig guarantees that every member has a URL.
   const urlOf = (member: MemberIdentity | undefined): string => member?.peerUrls[0] ?? "";
@@ -50,6 +51,7 @@ export function createRaftTransport(
         .filter(({ id }) => id !== memberId)
         .map((member) => ({ nodeId: member.id, url: urlOf(member) })),
       transport: config.transport,
+      check,
       ...(tls ? { tls: tls.channel } : {}),
     },
     { clock, logger },

@@ -7,6 +7,7 @@ import type { LogStorage, RaftNode, IdleFollowerLimits, Transport } from "@sagon
 import type { Channel } from "@sagong/rpc";
 import type { JwtKeys } from "../authentication/jwt-keys.js";
 import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.js";
+import type { MemberHistory } from "../cluster/member-history.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import type { EtcdSource } from "../follow/etcd-source.js";
@@ -22,6 +23,8 @@ export interface MemberDependencies {
   readonly disk: MemberDisk;
   /** Raft starts and closes the transport. */
   readonly transport: Transport;
+  /** The history by which `transport` checks its peers. The member loads it. */
+  readonly history?: MemberHistory;
   /** Returns a channel to a peer's services other than raft. Returns undefined if the peer has no address. */
   readonly connectPeer: (peer: MemberIdentity) => Channel | undefined;
   readonly clock: Clock;

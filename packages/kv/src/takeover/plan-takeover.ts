@@ -9,9 +9,10 @@
  *
  * That argument needs a complete log, so every sign of a missing entry is refused.
  */
-import type { HardState } from "@sagong/raft";
+import { type HardState, majorityOf } from "@sagong/raft";
 import type { MemberStart } from "../backup/restore-member.js";
 import type { StoreContents } from "../backup/snapshot-contents.js";
+import { FROM_ETCD } from "../cluster/history.js";
 import { idText } from "../cluster/identity.js";
 import { AlarmType } from "../gen/rpc.js";
 import type { RaftSnapshot } from "../gen/takeover.js";
@@ -32,6 +33,8 @@ export interface EtcdData {
 interface OwnSettings {
   readonly name: string;
   readonly minTtlSeconds: number;
+  /** Differs for each takeover. */
+  readonly copyId: bigint;
 }
 
 const KNOWN_VERSION = /^(?:$|3\.[0-7]\.)/;
@@ -40,7 +43,10 @@ const EXACT_VERSION = /^3\.[5-7]\./;
 const BY_SNAPSHOT = "Move the data with `etcdctl snapshot save` and `sagong kv snapshot restore`";
 
 /** Throws `TakeoverRefusal`. */
-export function planTakeover(data: EtcdData, { name, minTtlSeconds }: OwnSettings): MemberStart {
+export function planTakeover(
+  data: EtcdData,
+  { name, minTtlSeconds, copyId }: OwnSettings,
+): MemberStart {
   const { facts, contents, log } = data;
   checkDatabase(facts);
   checkLog(log, facts);
@@ -66,11 +72,19 @@ export function planTakeover(data: EtcdData, { name, minTtlSeconds }: OwnSetting
     throw new TakeoverRefusal(why, "Use the flags with which etcd ran");
   }
   const named = members.map((member) => (member === self ? { ...member, name } : member));
+  const hardState = hardStateOf(log, index);
   return {
+    history: {
+      originId: FROM_ETCD,
+      copies: self.isLearner ? [] : [{ memberId, copyId }],
+      quorum: majorityOf(members.filter(({ isLearner }) => !isLearner).length),
+      etcdLastTerm: log.termAt(log.lastIndex) ?? 0,
+      etcdCommitTerm: log.termAt(hardState.commit) ?? 0,
+    },
     identity: { clusterId, memberId, members: named, isSettled: true },
     group: { members, removed: group.removed },
     position: { index, term: log.termAt(index) ?? 0 },
-    hardState: hardStateOf(log, index),
+    hardState,
     entries,
   };
 }

@@ -7,7 +7,8 @@ import { crc32c, encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { AUTH, BUCKET, numberBytes } from "../backup/schema.js";
-import { readRecordedIdentity } from "../cluster/data-dir.js";
+import { readHistory, readRecordedIdentity } from "../cluster/data-dir.js";
+import { fenceEtcd, fencePath } from "../disk/etcd-fence.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
 import { AlarmMember, AlarmType, PutRequest, TxnRequest } from "../gen/rpc.js";
 import { AnyRequest, RaftSnapshot, SnapFile, V2Request, type V3Request } from "../gen/takeover.js";
@@ -125,6 +126,23 @@ describe("takeOver()", () => {
     await run();
     expect((await open()).keys).toEqual(["a"]);
     expect(await readdir(join(dataDir, "member"))).toEqual(["sagong", "snap", "wal"]);
+  });
+
+  it("does not copy etcd's files again once the store has used the directory", async () => {
+    await run();
+    await fenceEtcd(dataDir);
+    await rm(join(dataDir, "member/sagong"), { recursive: true });
+    await expect(start()).rejects.toThrow(/may lack acknowledged writes.* remove .*proxy$/);
+    await rm(fencePath(dataDir));
+    await start();
+    expect((await open()).keys).toEqual(["a"]);
+  });
+
+  it("records the terms of etcd's last entry and last commit", async () => {
+    wal.request(5, 3, put("b"));
+    await run();
+    const history = await readHistory(nodeMemberDisk(dataDir));
+    expect(history).toMatchObject({ quorum: 2, etcdLastTerm: 3, etcdCommitTerm: 2 });
   });
 
   it("copies only once, and refuses when etcd has run again", async () => {

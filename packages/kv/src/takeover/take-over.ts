@@ -5,8 +5,9 @@
  *
  *     member/snap, member/wal ──▶ member/sagong.new ──all on disk──▶ member/sagong
  *
- * The folder records where etcd's log ended. If etcd runs again, the member has two histories, and
- * each may hold acknowledged writes. Every later start checks for that.
+ * A fence keeps etcd away before the member can get a write (disk/etcd-fence.ts). If etcd runs without
+ * it, the member has two histories. So the folder records where etcd's log ended, and every later
+ * start checks that.
  */
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
@@ -24,8 +25,10 @@ import { DamagedFileError } from "../backup/bolt/damaged-file-error.js";
 import { type MemberStart, writeMemberData } from "../backup/restore-member.js";
 import { SnapshotContents, type StoreContents } from "../backup/snapshot-contents.js";
 import { SnapshotFile } from "../backup/snapshot-file.js";
+import { randomId } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
+import { fencePath } from "../disk/etcd-fence.js";
 import { nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.js";
 import { minTtlSeconds } from "../lease/min-ttl.js";
 import { readDatabaseFacts } from "./database-facts.js";
@@ -57,9 +60,11 @@ export async function takeOver(
     const logEnd = await files.readLogEnd();
     if (logEnd === undefined || logEnd === (await readFile(join(own, LOG_END_FILE), "utf8")))
       return;
+    const folders =
+      config.walDir === undefined ? own : `${own} and ${join(config.walDir, TAKEOVER_FOLDER)}`;
     throw new TakeoverRefusal(
       "etcd has run on it after the takeover, so there are two copies of the data",
-      `If the cluster has gone on with etcd, move ${own} out of ${member}, and start again. ` +
+      `If the cluster has gone on with etcd, move ${folders} elsewhere, and start again. ` +
         `If it has gone on with Sagong, move ${files.walDir}/*.wal away instead`,
     );
   } catch (error) {
@@ -80,6 +85,13 @@ async function copyMember(
 ): Promise<void> {
   const { clock, logger } = dependencies;
   const startedMs = clock.monotonicMs();
+  const fence = fencePath(config.dataDir);
+  if (existsSync(fence)) {
+    throw new TakeoverRefusal(
+      `Sagong has used it before, so etcd's files may lack acknowledged writes`,
+      `Put member/${TAKEOVER_FOLDER} back. To go on without those writes, remove ${fence}`,
+    );
+  }
   // The caller compares the log's end again, which covers the time until the second lock.
   const logEnd = (await files.withLock(() => files.readLogEnd())) ?? "";
   const file = await SnapshotFile.open(files.database);
@@ -89,7 +101,11 @@ async function copyMember(
     const contents = new SnapshotContents(file.database);
     const start = planTakeover(
       { facts, contents, ...(await files.readLog(facts.index)) },
-      { name: config.name, minTtlSeconds: minTtlSeconds(config.electionTimeoutMs) },
+      {
+        name: config.name,
+        minTtlSeconds: minTtlSeconds(config.electionTimeoutMs),
+        copyId: randomId(),
+      },
     );
     const revision = await files.withLock(() =>
       writeCopy({ contents, start, logEnd }, config, dependencies),

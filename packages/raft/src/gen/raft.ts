@@ -30,6 +30,7 @@ export interface MessageBatch {
   readonly format: number;
   readonly from: bigint;
   readonly url: string;
+  readonly description: Uint8Array;
 }
 
 function createMessageBatch(fields: Partial<MessageBatch> = {}): MessageBatch {
@@ -39,6 +40,7 @@ function createMessageBatch(fields: Partial<MessageBatch> = {}): MessageBatch {
     format: fields.format ?? 0,
     from: fields.from ?? 0n,
     url: fields.url ?? "",
+    description: fields.description ?? EMPTY_BYTES,
   };
 }
 
@@ -48,6 +50,7 @@ function writeMessageBatch(message: MessageBatch, writer: Writer): void {
   if (message.format !== 0) { writer.uint32(24); writer.uint32(message.format); }
   if (message.from !== 0n) { writer.uint32(32); writer.uint64Big(message.from); }
   if (message.url !== "") { writer.uint32(42); writer.string(message.url); }
+  if (message.description.length > 0) { writer.uint32(50); writer.bytes(message.description); }
 }
 
 function readMessageBatch(reader: Reader, end: number): MessageBatch {
@@ -56,6 +59,7 @@ function readMessageBatch(reader: Reader, end: number): MessageBatch {
   let format_: number = 0;
   let from_: bigint = 0n;
   let url_: string = "";
+  let description_: Uint8Array = EMPTY_BYTES;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -64,10 +68,11 @@ function readMessageBatch(reader: Reader, end: number): MessageBatch {
       case 24: format_ = reader.uint32(); break;
       case 32: from_ = reader.uint64Big(); break;
       case 42: url_ = reader.string(); break;
+      case 50: description_ = reader.bytes(); break;
       default: reader.skip(tag);
     }
   }
-  return { clusterId: clusterId_, messages: messages_, format: format_, from: from_, url: url_ };
+  return { clusterId: clusterId_, messages: messages_, format: format_, from: from_, url: url_, description: description_ };
 }
 
 export const MessageBatch: MessageType<MessageBatch> = messageType("sagong.raft.MessageBatch", {
@@ -79,32 +84,37 @@ export const MessageBatch: MessageType<MessageBatch> = messageType("sagong.raft.
 export interface ExchangeAck {
   readonly removed: boolean;
   readonly resumesImages: boolean;
+  readonly description: Uint8Array;
 }
 
 function createExchangeAck(fields: Partial<ExchangeAck> = {}): ExchangeAck {
   return {
     removed: fields.removed ?? false,
     resumesImages: fields.resumesImages ?? false,
+    description: fields.description ?? EMPTY_BYTES,
   };
 }
 
 function writeExchangeAck(message: ExchangeAck, writer: Writer): void {
   if (message.removed) { writer.uint32(8); writer.bool(message.removed); }
   if (message.resumesImages) { writer.uint32(16); writer.bool(message.resumesImages); }
+  if (message.description.length > 0) { writer.uint32(26); writer.bytes(message.description); }
 }
 
 function readExchangeAck(reader: Reader, end: number): ExchangeAck {
   let removed_: boolean = false;
   let resumesImages_: boolean = false;
+  let description_: Uint8Array = EMPTY_BYTES;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: removed_ = reader.bool(); break;
       case 16: resumesImages_ = reader.bool(); break;
+      case 26: description_ = reader.bytes(); break;
       default: reader.skip(tag);
     }
   }
-  return { removed: removed_, resumesImages: resumesImages_ };
+  return { removed: removed_, resumesImages: resumesImages_, description: description_ };
 }
 
 export const ExchangeAck: MessageType<ExchangeAck> = messageType("sagong.raft.ExchangeAck", {

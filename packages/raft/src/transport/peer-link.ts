@@ -12,6 +12,7 @@ import {
   Backoff,
   type BackoffPolicy,
   type Clock,
+  EMPTY_BYTES,
   errorText,
   type Logger,
   sleep,
@@ -21,12 +22,13 @@ import type { Message } from "../core/message.js";
 import type { NodeId } from "../core/types.js";
 import { ENTRY_FORMAT } from "../storage/entry-format.js";
 import { PeerStream } from "./peer-stream.js";
-import type { PeerAddress } from "./transport.js";
+import type { PeerAddress, PeerCheck } from "./transport.js";
 
 interface PeerLinkOptions {
   readonly clusterId: bigint;
   readonly self: PeerAddress;
   readonly peer: NodeId;
+  readonly check?: PeerCheck | undefined;
   /** Opens a channel to the peer. The link closes it. */
   readonly connect: () => Channel;
 }
@@ -189,16 +191,19 @@ export class PeerLink {
 
   /** Resolves or rejects when one of the streams has ended. */
   async #runStreams(): Promise<void> {
-    const { clusterId, self } = this.#options;
+    const { clusterId, self, check } = this.#options;
     const { nodeId: from, url } = self;
-    const hello = { clusterId, format: ENTRY_FORMAT, from, url, messages: [] };
+    const description = check?.describe() ?? EMPTY_BYTES;
+    const hello = { clusterId, format: ENTRY_FORMAT, from, url, description, messages: [] };
     const over = new AbortController();
     const unanswered = new Set([this.#control, this.#bulk]);
     const read = async (stream: PeerStream): Promise<void> => {
-      for await (const { removed, resumesImages } of stream.open(hello, this.#closing.signal)) {
+      for await (const ack of stream.open(hello, this.#closing.signal)) {
+        // A peer of an older release accepts everybody, so this end must check, too.
+        if (check && !ack.removed) await check.accept(ack.description);
         if (over.signal.aborted) return;
-        if (removed) return this.#dependencies.onRemoved();
-        this.#resumesImages = resumesImages;
+        if (ack.removed) return this.#dependencies.onRemoved();
+        this.#resumesImages = ack.resumesImages;
         if (unanswered.delete(stream) && unanswered.size === 0) this.#onConnected(over.signal);
       }
     };

@@ -159,7 +159,7 @@ describe("RpcTransport, receiving", () => {
     const { responses } = exchange({ from: REMOVED, url: "http://127.0.0.1:9" });
     expect(await responses.next()).toEqual({
       done: false,
-      value: { removed: true, resumesImages: true },
+      value: { removed: true, resumesImages: true, description: new Uint8Array() },
     });
     expect((await responses.next()).done).toBe(true);
   });

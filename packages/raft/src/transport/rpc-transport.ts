@@ -2,7 +2,7 @@
  * The transport between processes, based on @sagong/rpc: a `PeerLink` per peer for outgoing
  * messages, and a `service` for incoming ones, which the owner adds to its peer listener.
  */
-import { type Clock, errorText, type Logger } from "@sagong/base";
+import { type Clock, EMPTY_BYTES, errorText, type Logger } from "@sagong/base";
 import {
   type Channel,
   type ChannelOptions,
@@ -36,7 +36,13 @@ import { IncomingSnapshots } from "./incoming-snapshots.js";
 import { messageFromWire } from "./message-codec.js";
 import { sendSnapshot, type SnapshotCall } from "./outgoing-snapshot.js";
 import { PeerLink } from "./peer-link.js";
-import type { OutgoingSnapshot, PeerAddress, Transport, TransportReceiver } from "./transport.js";
+import type {
+  OutgoingSnapshot,
+  PeerAddress,
+  PeerCheck,
+  Transport,
+  TransportReceiver,
+} from "./transport.js";
 
 /**
  * Timeouts for connections to peers. A stream to a peer carries little data back, so only silence
@@ -81,6 +87,8 @@ export interface RpcTransportOptions {
   readonly transport?: RpcTransportKind | undefined;
   /** TLS options for https URLs. */
   readonly tls?: ChannelOptions["tls"];
+  /** Default: the cluster id is enough. */
+  readonly check?: PeerCheck | undefined;
 }
 
 export interface PeerTraffic {
@@ -167,11 +175,17 @@ export class RpcTransport implements Transport {
   }
 
   #connect({ nodeId, url }: PeerAddress, receiver: TransportReceiver): void {
-    const { clusterId, transport, tls, nodeId: id, url: ownUrl = "" } = this.#options;
+    const { clusterId, transport, tls, check, nodeId: id, url: ownUrl = "" } = this.#options;
     const own = { transport, patience: PEER_PATIENCE, ...(tls ? { tls } : {}) };
     const { connect = (endpoint) => createChannel({ endpoint, ...own }) } = this.#dependencies;
     const link = new PeerLink(
-      { clusterId, self: { nodeId: id, url: ownUrl }, peer: nodeId, connect: () => connect(url) },
+      {
+        clusterId,
+        self: { nodeId: id, url: ownUrl },
+        peer: nodeId,
+        check,
+        connect: () => connect(url),
+      },
       {
         ...this.#dependencies,
         onUnreachable: () => receiver.unreachable(nodeId),
@@ -265,17 +279,19 @@ export class RpcTransport implements Transport {
     batches: AsyncIterable<MessageBatch>,
     call: ServerCall,
   ): AsyncGenerator<ExchangeAck> {
+    const { check } = this.#options;
     let first = true;
-    for await (const { clusterId, format, from, url, messages } of batches) {
+    for await (const { clusterId, format, from, url, description, messages } of batches) {
       if (first) {
         this.#checkCluster(clusterId);
         checkFormat(format);
+        const removed = this.#receiver?.mayLeave(from) ?? false;
+        if (check && !removed) await check.accept(description).catch(refusePeer);
         call.admit?.();
         call.signal.addEventListener("abort", () => this.#receiver?.streamEnded?.());
         if (!this.#receiver?.isRemoved(from)) this.#connectUnknownPeer({ nodeId: from, url });
         first = false;
-        const removed = this.#receiver?.mayLeave(from) ?? false;
-        yield { removed, resumesImages: true };
+        yield { removed, resumesImages: true, description: check?.describe() ?? EMPTY_BYTES };
         if (removed) return;
       } else if (clusterId !== 0n) {
         this.#checkCluster(clusterId); // Only the first batch of a stream has to name the cluster.
@@ -283,7 +299,7 @@ export class RpcTransport implements Transport {
       for (const wire of messages) {
         if (this.#deliver(wire) || !this.#receiver?.mayLeave(wire.from)) continue;
         // The member was removed after its stream began.
-        yield { removed: true, resumesImages: true };
+        yield { removed: true, resumesImages: true, description: EMPTY_BYTES };
         return;
       }
     }
@@ -390,6 +406,10 @@ async function* withoutHeaders(
     }
     yield chunk;
   }
+}
+
+function refusePeer(error: unknown): never {
+  throw new RpcError(StatusCode.failedPrecondition, errorText(error), { cause: error });
 }
 
 function checkFormat(format: number): void {

@@ -67,3 +67,11 @@ export interface OutgoingSnapshot extends SnapshotEnvelope {
 }
 
 export type IncomingSnapshot = OutgoingSnapshot;
+
+/** Lets the owner refuse a peer that has the right cluster id. Both ends of each stream are checked. */
+export interface PeerCheck {
+  /** Returns what a peer's `accept` gets. Older releases send no bytes. */
+  describe(): Uint8Array;
+  /** Rejects with the reason if the peer is refused. No message is exchanged before it resolves. */
+  accept(description: Uint8Array): Promise<void>;
+}

@@ -1,0 +1,66 @@
+/** A running member's history (history.ts). What a peer adds to it is on disk before that peer is heard. */
+import { equalBytes } from "@sagong/base";
+import type { PeerCheck } from "@sagong/raft";
+import type { MemberDisk } from "../disk/member-disk.js";
+import { History } from "../gen/store.js";
+import { readHistory, recordHistory } from "./data-dir.js";
+import { EMPTY_HISTORY, findConflict, hasLeftEtcd, mergeHistories } from "./history.js";
+
+const CURE =
+  "Keep the members that have the right data. Move the data directory of each other member " +
+  "aside, and start it with --initial-cluster-state=existing";
+
+/** Keeps etcd off the data directory. Returns undefined if this history does not need that. */
+type Fence = (history: History) => Promise<void> | undefined;
+
+export class MemberHistory implements PeerCheck {
+  readonly #disk: MemberDisk;
+  readonly #fence: Fence;
+  #fenced: Promise<void> | undefined;
+  #history: History = EMPTY_HISTORY;
+  #recorded: History = EMPTY_HISTORY;
+
+  /** `fence` is called before the member can get a write that etcd lacks. */
+  constructor(disk: MemberDisk, fence: Fence) {
+    this.#disk = disk;
+    this.#fence = fence;
+  }
+
+  /** Call it before raft starts. */
+  async load(): Promise<void> {
+    this.#history = this.#recorded = await readHistory(this.#disk);
+    if (hasLeftEtcd(this.#history)) await this.#record();
+  }
+
+  get current(): History {
+    return this.#history;
+  }
+
+  describe(): Uint8Array {
+    return History.encode(this.#history);
+  }
+
+  async accept(description: Uint8Array): Promise<void> {
+    const theirs = History.decode(description);
+    const conflict = findConflict(this.#history, theirs);
+    if (conflict !== undefined) {
+      throw new Error(`the members have different histories, because ${conflict}. ${CURE}`);
+    }
+    this.#history = mergeHistories(this.#history, theirs);
+    await this.#record();
+  }
+
+  /** Gives a member without data the history of the members that will fill it. */
+  async adopt(history: History): Promise<void> {
+    this.#history = history;
+    await this.#record();
+  }
+
+  async #record(): Promise<void> {
+    await (this.#fenced ??= this.#fence(this.#history));
+    const history = this.#history;
+    if (equalBytes(History.encode(history), History.encode(this.#recorded))) return;
+    await recordHistory(this.#disk, history);
+    this.#recorded = history;
+  }
+}
