@@ -1,9 +1,16 @@
 import { execFile } from "node:child_process";
-import { statSync } from "node:fs";
+import { chmodSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { CONFIG_MAPS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
+import {
+  CONFIG_MAPS,
+  PERSISTENT_VOLUME_CLAIMS,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+  STORAGE_CLASSES,
+} from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
+import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import {
   type AgentCluster,
   conditionOf,
@@ -115,6 +122,33 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     // The same user must not read the file outside of the pod either.
     const as = [`--reuid=${USER}`, `--regid=${USER}`, "--clear-groups", "cat", file];
     await expect(promisify(execFile)("setpriv", as)).rejects.toThrow("Permission denied");
+  });
+
+  it("uses a claim that other accounts cannot enter, even in a folder that was open", async () => {
+    await cluster.restart(async () => chmodSync(cluster.dataDir, 0o711));
+    const storageClass = { metadata: { name: "own" }, provisioner: LOCAL_PROVISIONER };
+    await cluster.client.create(STORAGE_CLASSES, storageClass);
+    const resources = { requests: { storage: "1Mi" } };
+    const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "own", resources };
+    await cluster.client.create(PERSISTENT_VOLUME_CLAIMS, { metadata: key, spec });
+    const claim = { name: "data", persistentVolumeClaim: { claimName: key.name } };
+    const volumes = [...VOLUMES.slice(0, -1), claim];
+    const script = "echo marker | tee data/marker $SAGONG_ROOT/marker; pwd";
+    const securityContext = { runAsUser: USER };
+    const [, root = ""] = await runForOutput("claimer", script, { securityContext, volumes });
+    const { metadata } = await cluster.get("claimer");
+    const volume = readlinkSync(join(cluster.dataDir, "pods", metadata.uid ?? "", "volumes/data"));
+    for (const folder of [volume, root]) {
+      expect(statSync(join(folder, "marker")).size).toBe("marker\n".length);
+      const as = [
+        `--reuid=${USER}`,
+        `--regid=${USER}`,
+        "--clear-groups",
+        "cat",
+        `${folder}/marker`,
+      ];
+      await expect(promisify(execFile)("setpriv", as)).rejects.toThrow("Permission denied");
+    }
   });
 
   it("reads volumes by relative path if a parent folder is inaccessible, and gets an event", async () => {

@@ -18,7 +18,7 @@ import type { PodCheckResult } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, MetricsRegistry, reportSlowWait, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
-import { makeTraversable } from "./folder-access.js";
+import { closeToOtherAccounts } from "./folder-access.js";
 import { Heartbeat } from "./node-status/heartbeat.js";
 import { readNodeFacts } from "./node-status/node-facts.js";
 import { type AgentParts, openParts } from "./open-parts.js";
@@ -286,5 +286,5 @@ function prepareDataDir(dataDir: string): void {
   mkdirSync(join(dataDir, "logs"), { recursive: true, mode: 0o700 });
   const manifest = join(dataDir, "package.json");
   if (!existsSync(manifest)) writeFileSync(manifest, "{}\n"); // An existing one may be the user's.
-  if (process.getuid?.() === 0) makeTraversable(dataDir);
+  closeToOtherAccounts(dataDir);
 }

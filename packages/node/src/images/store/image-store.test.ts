@@ -1,6 +1,15 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
@@ -46,6 +55,12 @@ const listImageNames = async (): Promise<string[]> =>
   (await store.list()).map(({ name }) => name).toSorted();
 
 describe("ImageStore", () => {
+  it("open() closes the folder to other accounts", async () => {
+    chmodSync(dir, 0o755);
+    await ImageStore.open(dir, clock);
+    expect(statSync(dir).mode & 0o777).toBe(0o700);
+  });
+
   it("collectGarbage() removes the least recently used images first, and keeps images in use", async () => {
     await addImage("old", 10_000, 90_000);
     await addImage("older-but-used", 10_000, 120_000);

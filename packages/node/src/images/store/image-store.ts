@@ -6,7 +6,7 @@
  * I2. Only `collect` deletes content. It holds the folder's lock, and keeps all content that a live
  *     `Hold` has claimed or added.
  */
-import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { chmod, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, hasCode } from "@sagong/base";
 import type { Digest } from "../format/digest.js";
@@ -68,6 +68,13 @@ export class ImageStore {
         { cause },
       );
     });
+    // Images may be private. Another user's store and a read-only one keep their mode.
+    const { mode, uid } = await stat(dir);
+    if ((mode & 0o077) !== 0 && uid === process.getuid?.()) {
+      await chmod(dir, 0o700).catch((error: unknown) => {
+        if (!hasCode(error, "EROFS")) throw error;
+      });
+    }
     try {
       await writeFile(join(dir, "oci-layout"), '{"imageLayoutVersion":"1.0.0"}', { flag: "wx" });
     } catch (error) {

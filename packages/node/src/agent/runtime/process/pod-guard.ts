@@ -10,6 +10,7 @@ import type { ProcessUser } from "../model/container-state.js";
 import {
   needsRoot,
   POD_USER,
+  podGroups,
   podUser,
   type PodUserContext,
   chownVolumes,
@@ -45,7 +46,7 @@ export class PodGuard {
     if (!canChangeUser || config.user?.uid !== undefined) return undefined;
     if (config.user?.nonRoot !== true && needsRoot(config, place)) return undefined;
     chownVolumes(config.mounts, place);
-    const groups = [...(podGroup === undefined ? [] : [podGroup]), ...(config.user?.groups ?? [])];
+    const groups = [...podGroups(podGroup), ...(config.user?.groups ?? [])];
     return podUser(groups, config.user?.gid);
   }
 

@@ -7,14 +7,12 @@
  */
 import { lchownSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { mayPodsEnter, PODS_GROUP } from "../../folder-access.js";
 import type { ContainerConfig, Mount } from "../model/container-config.js";
 import type { ProcessUser } from "../model/container-state.js";
 
-/**
- * Id of the shared user. No system assigns ids from 0x70000000 on. The ids just below this one are
- * used for pod groups.
- */
-export const POD_USER = 0x72_00_00_00;
+/** Id of the shared user. The ids just below this one are used for the groups of single pods. */
+export const POD_USER: number = PODS_GROUP;
 
 export interface PodUserContext {
   /** Folder of the agent, which contains the volumes. */
@@ -70,6 +68,11 @@ export function writePasswd(path: string): string {
   return path;
 }
 
+/** Returns the groups with which a process reaches its pod's folder (`PodSandbox.group`). */
+export function podGroups(podGroup: number | undefined): readonly number[] {
+  return podGroup === undefined ? [] : [PODS_GROUP, podGroup];
+}
+
 export function podUser(groups: readonly number[], gid: number = POD_USER): ProcessUser {
   return { uid: POD_USER, gid, groups };
 }
@@ -90,7 +93,5 @@ function isAccessibleToOthers(
 function isClosedToOthers(folder: string, home: string | undefined): boolean {
   if (folder === home || folder === dirname(folder)) return false;
   const stats = statSync(folder, { throwIfNoEntry: false });
-  return (
-    (stats !== undefined && (stats.mode & 0o001) === 0) || isClosedToOthers(dirname(folder), home)
-  );
+  return (stats !== undefined && !mayPodsEnter(stats)) || isClosedToOthers(dirname(folder), home);
 }

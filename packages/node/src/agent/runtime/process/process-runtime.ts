@@ -16,7 +16,7 @@ import { chownSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import { makeTraversable } from "../../folder-access.js";
+import { makeTraversable, PODS_GROUP } from "../../folder-access.js";
 import { readCgroupFacts } from "../cgroups/find-cgroups.js";
 import { addContainerGroup, PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { startExec } from "../commands/exec-process.js";
@@ -89,6 +89,8 @@ export interface ProcessRuntimeOptions {
 
 /** Interval at which to poll for the exit of processes that are not this agent's children. */
 const RELIST_MS = 500;
+/** The node's start waits for this time at most, so it is shorter than a pod's usual grace period. */
+const LOCKED_OUT_GRACE_MS = 10_000;
 
 const USER_FIELDS: readonly string[] = ["runAsUser", "runAsGroup", "runAsNonRoot"];
 /**
@@ -159,6 +161,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
         makeTraversable(join(this.#options.rootDir, folder));
     }
     await this.recoverContainers();
+    await this.#stopLockedOutContainers();
     if (!this.#options.isNew) {
       const isKnown = (id: string): boolean => this.containers.find(id) !== undefined;
       await killOrphanedContainers(
@@ -168,6 +171,18 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       await this.endOtherGroups();
     }
     this.scheduleRelist();
+  }
+
+  /**
+   * Stops processes that Sagong 0.3 started without `PODS_GROUP`. They could no longer open their
+   * volumes. Their pods' restart policy starts them again, with the group.
+   */
+  async #stopLockedOutContainers(): Promise<void> {
+    const lockedOut = this.containers.running.filter(({ state: { user, sandboxId } }) => {
+      if (!user?.uid || this.sandboxes.get(sandboxId)?.group === undefined) return false;
+      return ![user.gid, ...user.groups].includes(PODS_GROUP);
+    });
+    await Promise.all(lockedOut.map((container) => container.stop(LOCKED_OUT_GRACE_MS)));
   }
 
   protected override recoverContainer(folder: string): Promise<ProcessContainer | undefined> {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { PODS_GROUP } from "../../folder-access.js";
 import type { ContainerUser } from "../model/container-config.js";
 import { wrapAsUser, processUser } from "./process-user.js";
 
@@ -16,11 +17,15 @@ describe("processUser()", () => {
   it.each<[string, ContainerUser | undefined, object | undefined]>([
     ["no requested user", undefined, undefined],
     ["root itself", user(0), undefined],
-    ["a user with its primary group", user(33), { uid: 33, gid: 34, groups: [7] }],
-    ["a user that has no entry", user(4711), { uid: 4711, gid: 4711, groups: [7] }],
-    ["a user with another group", user(33, 5), { uid: 33, gid: 5, groups: [7] }],
-    ["a group without a user", user(undefined, 5), { uid: 0, gid: 5, groups: [7] }],
-    ["a user when root is forbidden", user(33, undefined, true), { uid: 33, gid: 34, groups: [7] }],
+    ["a user with its primary group", user(33), { uid: 33, gid: 34, groups: [PODS_GROUP, 7] }],
+    ["a user that has no entry", user(4711), { uid: 4711, gid: 4711, groups: [PODS_GROUP, 7] }],
+    ["a user with another group", user(33, 5), { uid: 33, gid: 5, groups: [PODS_GROUP, 7] }],
+    ["a group without a user", user(undefined, 5), { uid: 0, gid: 5, groups: [PODS_GROUP, 7] }],
+    [
+      "a user when root is forbidden",
+      user(33, undefined, true),
+      { uid: 33, gid: 34, groups: [PODS_GROUP, 7] },
+    ],
   ])("resolves %s if the agent runs as root", (_what, wanted, expected) => {
     expect(processUser(wanted, asRoot)).toEqual(expected);
   });

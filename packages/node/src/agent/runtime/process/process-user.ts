@@ -9,7 +9,7 @@ import type { ContainerSecurity, ContainerUser } from "../model/container-config
 import type { ProcessUser } from "../model/container-state.js";
 import { readOwnCapabilities } from "../proc-files.js";
 import { configError } from "../runtime.js";
-import { POD_USER } from "./pod-user.js";
+import { POD_USER, podGroups } from "./pod-user.js";
 
 export interface ProcessUserContext {
   /** User id of the agent. */
@@ -44,7 +44,7 @@ export function processUser(
       `Cannot run container as user ${uid} and group ${gid}: this node agent runs as user ${ownUid}, expected root, which alone may change users`,
     );
   }
-  return { uid, gid, groups: podGroup === undefined ? groups : [podGroup, ...groups] };
+  return { uid, gid, groups: [...podGroups(podGroup), ...groups] };
 }
 
 /** Throws `RuntimeError` if the user or a group is given as a name from an image. */
