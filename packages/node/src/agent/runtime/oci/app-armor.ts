@@ -1,9 +1,9 @@
 /** Detects AppArmor in the kernel, lists its profiles, and loads our default profile. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
 import { findTool } from "./runc.js";
-import { type AppArmor, defaultProfileText } from "./spec/app-armor-profile.js";
+import { ABI, type AppArmor, defaultProfileText } from "./spec/app-armor-profile.js";
 
 const PROFILES = "/sys/kernel/security/apparmor/profiles";
 
@@ -29,7 +29,8 @@ export async function loadDefaultProfile(logger: Logger): Promise<void> {
   if (readAppArmor() === undefined) return;
   try {
     const parser = findTool("apparmor_parser") ?? "apparmor_parser";
-    await runTool(parser, ["--replace", "--skip-cache"], defaultProfileText());
+    const text = defaultProfileText({ hasAbi: existsSync(`/etc/apparmor.d/${ABI}`) });
+    await runTool(parser, ["--replace", "--skip-cache"], text);
   } catch (error) {
     const help =
       "containers run without AppArmor's default profile (Debian: apt-get install apparmor)";

@@ -34,8 +34,22 @@ describe("appArmorProfile()", () => {
 });
 
 describe("defaultProfileText()", () => {
+  const text = defaultProfileText({ hasAbi: true });
+
+  it("names an ABI in which the rule network allows Unix sockets, if the machine has it", () => {
+    expect(text).toMatch(/^abi <abi\/3\.0>,\nprofile /);
+    expect(defaultProfileText({ hasAbi: false })).toMatch(/^profile /);
+  });
+
+  it("lets processes with a stacked label signal and trace each other, but not the machine", () => {
+    for (const rule of [/signal \(send\) peer=(.*),/g, /ptrace .* peer=(.*),/g]) {
+      const peers = Array.from(text.matchAll(rule), ([, peer]) => peer);
+      expect(peers).toEqual(["sagong-default", '"sagong-default//&unconfined"']);
+    }
+  });
+
   it("denies writes to /sys, except for cgroups", () => {
-    const denied = [...defaultProfileText().matchAll(/deny (\/sys\S*) wkl,/g)].map(
+    const denied = [...text.matchAll(/deny (\/sys\S*) wkl,/g)].map(
       ([, glob = ""]) =>
         new RegExp(`^${glob.replaceAll("*/**", "[^/]*/.+").replaceAll("/", String.raw`\/`)}$`),
     );

@@ -13,6 +13,16 @@ export interface AppArmor {
 export const DEFAULT_PROFILE = "sagong-default";
 
 /**
+ * The meaning of our rules, as a file in /etc/apparmor.d. In newer ABIs, `network` no longer allows
+ * Unix sockets (containerd's pull request 12864). AppArmor 2 has neither such files nor that problem.
+ */
+export const ABI = "abi/3.0";
+
+/** Docker denies these too: the kernel's crypto API, a virtual machine's host, and obsolete families. */
+const DENIED_SOCKETS: readonly string[] =
+  "alg vsock appletalk atmsvc ax25 caif econet ipx irda isdn netrom rose wanpipe".split(" ");
+
+/**
  * Returns the profile's name. Undefined means no change of profile: the container runs unconfined
  * like the agent. Throws `RuntimeError` if the kernel does not have the profile.
  */
@@ -41,8 +51,10 @@ function requireLoadedProfile(name: string, profiles: ReadonlySet<string>): stri
   );
 }
 
-/** Returns the default profile in the format of `apparmor_parser`. */
-export function defaultProfileText(): string {
+/** Returns the default profile in the format of `apparmor_parser`. `hasAbi`: the machine has `ABI`. */
+export function defaultProfileText({ hasAbi }: { readonly hasAbi: boolean }): string {
+  // Since Linux 6.17, the processes of `exec` may have this profile stacked with their old one.
+  const peers = [DEFAULT_PROFILE, `"${DEFAULT_PROFILE}//&unconfined"`];
   const writing = [
     "/proc/*",
     "/proc/[^0-9/]*/**", // All folders except those of processes.
@@ -58,18 +70,20 @@ export function defaultProfileText(): string {
   ];
   const rules = [
     "network",
+    ...DENIED_SOCKETS.map((family) => `deny network ${family}`),
     "capability",
     "file",
     "umount",
     "deny mount",
     "signal (receive)",
-    `signal (send) peer=${DEFAULT_PROFILE}`,
-    `ptrace (trace, tracedby, read, readby) peer=${DEFAULT_PROFILE}`,
+    ...peers.map((peer) => `signal (send) peer=${peer}`),
+    ...peers.map((peer) => `ptrace (trace, tracedby, read, readby) peer=${peer}`),
     ...writing.map((path) => `deny ${path} wkl`),
     ...any.map((path) => `deny ${path} rwklx`),
   ];
   const lines = rules.map((rule) => `  ${rule},\n`).join("");
-  return `profile ${DEFAULT_PROFILE} flags=(attach_disconnected, mediate_deleted) {\n${lines}}\n`;
+  const abi = hasAbi ? `abi <${ABI}>,\n` : "";
+  return `${abi}profile ${DEFAULT_PROFILE} flags=(attach_disconnected, mediate_deleted) {\n${lines}}\n`;
 }
 
 /**
