@@ -1,4 +1,6 @@
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -9,7 +11,8 @@ import {
   shellContainer,
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { mayMount } from "../src/agent/runtime/mounts.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 
@@ -84,6 +87,7 @@ it.skipIf(!canTry)(
       [{}, 0],
       [{ allowPrivilegeEscalation: false }, 1],
       [{ runAsUser: 4711 }, 1],
+      [{ runAsUser: 4711, capabilities: { drop: ["ALL"] } }, 1],
       [{ runAsUser: 4711, allowPrivilegeEscalation: true }, 0],
     ] as const;
     const containers = cases.map(([securityContext, flag], i) => {
@@ -98,5 +102,36 @@ it.skipIf(!canTry)(
     await cluster.until("flags", ({ status }) =>
       expect(status?.containerStatuses?.map(({ ready }) => ready)).toEqual(cases.map(() => true)),
     );
+  },
+);
+
+const canMount = canTry && mayMount();
+
+it.skipIf(!canMount)(
+  `read-only mounts and dropped capabilities hold for root, too${canMount ? "" : " (skipped: needs root, setpriv and the right to mount)"}`,
+  async () => {
+    const path = mkdtempSync(join(tmpdir(), "sagong-read-only-"));
+    onTestFinished(() => rmSync(path, { recursive: true }));
+    mkdirSync(join(path, "inner"));
+    const script = `for file in here $SAGONG_ROOT/data/a ${path}/b $SAGONG_ROOT/open/c; do
+        touch $file 2>/dev/null && echo written || echo refused
+      done; grep -E 'Cap(Eff|Bnd)' /proc/self/status | cut -f2`;
+    const main = shellContainer("main", script, {
+      image: "host",
+      workingDir: "/data",
+      securityContext: { capabilities: { drop: ["ALL"], add: ["CHOWN"] } },
+      volumeMounts: [
+        { name: "data", mountPath: "/data", readOnly: true },
+        { name: "data", mountPath: "/open", subPath: "inner" },
+      ],
+    });
+    const volumes = [{ name: "data", hostPath: { path } }];
+    await cluster.run("guarded", [main], { volumes, restartPolicy: "Never" });
+    await cluster.until("guarded", ({ status }) => expect(status?.phase).toBe("Succeeded"));
+    const onlyChown = "1".padStart(16, "0");
+    expect(await cluster.log("guarded", "main")).toBe(
+      `refused\nrefused\nrefused\nwritten\n${onlyChown}\n${onlyChown}\n`,
+    );
+    expect(readdirSync(path, { recursive: true })).toEqual(["inner", "inner/c"]);
   },
 );

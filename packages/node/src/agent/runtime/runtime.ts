@@ -154,6 +154,8 @@ export interface RuntimeFeatures {
   readonly securityFields: readonly string[];
   /** Whether pods have their own host name, /etc/hosts and /etc/resolv.conf. */
   readonly hasOwnNames?: boolean;
+  /** Whether containers can write to their read-only mounts. */
+  readonly ignoresReadOnly?: boolean;
   /** Explains why limits are not enforced. Undefined if they are enforced. */
   readonly unlimited?: string | undefined;
   /** Whether containers that request no user run as a different user than the agent. */

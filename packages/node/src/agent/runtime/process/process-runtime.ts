@@ -46,6 +46,7 @@ import { POD_USER } from "./pod-user.js";
 import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
 import { hasProcessUsage, usageOf } from "./process-usage.js";
 import {
+  appliesDroppedCapabilities,
   wrapAsUser,
   findSetpriv,
   processUser,
@@ -55,6 +56,7 @@ import {
 } from "./process-user.js";
 import { withRestoredVariables } from "./shell-variables.js";
 import type { HostSecrets } from "./view/host-secrets.js";
+import { planMountAccess } from "./view/mount-access.js";
 import { canOverrideFiles, withFileOverrides } from "./view/own-files.js";
 
 export interface ProcessRuntimeOptions {
@@ -136,9 +138,11 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       securityFields: [
         ...USER_FIELDS,
         ...(findSetpriv() === undefined ? [] : ["allowPrivilegeEscalation"]),
+        ...(appliesDroppedCapabilities(options.hostUser) ? ["capabilities"] : []),
         ...(this.#canChangeUser ? GROUP_FIELDS : []),
       ],
       hasOwnNames: canOverrideFiles(),
+      ignoresReadOnly: !canOverrideFiles(),
       unlimited: typeof groups === "string" ? groups : undefined,
       hasPodUser: this.#canChangeUser && options.secrets !== undefined,
     };
@@ -342,7 +346,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
    * name files.
    */
   #wrapForPod(
-    { state, config }: ProcessContainer,
+    { state, config, root }: ProcessContainer,
     command: readonly string[],
     user = state.user,
   ): readonly string[] {
@@ -356,7 +360,8 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       account: config.mounts.find(({ containerPath }) => containerPath === ACCOUNT_FOLDER)
         ?.hostPath,
     };
-    return this.sandboxes.wrapCommand(sandboxId, withFileOverrides(names, hidden, command));
+    const view = { ...hidden, access: planMountAccess(config.mounts, root) };
+    return this.sandboxes.wrapCommand(sandboxId, withFileOverrides(names, view, command));
   }
 
   async close(): Promise<void> {
@@ -385,11 +390,12 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
   }
 
   #wrapAsUser(
-    { security }: ContainerConfig,
+    { security = {} }: ContainerConfig,
     user: ProcessUser | undefined,
     command: readonly string[],
   ): readonly string[] {
-    return wrapAsUser(user, withoutNewPrivileges(command, security, user), this.#options.hostUser);
+    const { hostUser } = this.#options;
+    return wrapAsUser(user, withoutNewPrivileges(command, security, user), { hostUser, security });
   }
 
   /** Whether the agent can change the user of a process. */

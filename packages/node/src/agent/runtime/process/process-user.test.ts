@@ -45,6 +45,9 @@ describe("processUser()", () => {
 
 describe("wrapAsUser()", () => {
   it("does not change a command if the user stays the same", () => {
-    expect(wrapAsUser(undefined, ["a", "b"])).toEqual(["a", "b"]);
+    expect(wrapAsUser(undefined, ["a", "b"], { hostUser: undefined, security: {} })).toEqual([
+      "a",
+      "b",
+    ]);
   });
 });

@@ -4,6 +4,7 @@
  * as a different user than the spec says.
  */
 import { existsSync, readFileSync } from "node:fs";
+import { CAPABILITIES, shortName } from "../capability-names.js";
 import { asHostUser } from "../host-user.js";
 import type { ContainerSecurity, ContainerUser } from "../model/container-config.js";
 import type { ProcessUser } from "../model/container-state.js";
@@ -70,31 +71,46 @@ export function readUserContext(
 }
 
 /**
- * Returns a command that changes to `user` and then executes `command`. Uses setpriv of util-linux,
- * because the shell that watches the process must keep the agent's user. Throws `RuntimeError` if
- * setpriv is missing.
+ * Returns a command that changes to `user`, gives up the dropped capabilities, and then executes
+ * `command`. Uses setpriv of util-linux, because the shell that watches the process must keep the
+ * agent's user. Throws `RuntimeError` if setpriv is missing.
  */
 export function wrapAsUser(
   user: ProcessUser | undefined,
   command: readonly string[],
-  hostUser?: ProcessUser,
+  { hostUser, security }: { hostUser: ProcessUser | undefined; security: ContainerSecurity },
 ): string[] {
-  if (!user) return hostUser ? asHostUser(hostUser, command) : [...command];
+  if (hostUser && !user) return asHostUser(hostUser, command);
+  const dropped = dropsCapabilities(security) && mayDropCapabilities() ? droppedBits(security) : [];
+  if (!user && dropped.length === 0) return [...command];
   const setpriv = findSetpriv();
   if (setpriv === undefined) {
     throw configError(
-      `Cannot run container as user ${user.uid}: none of ${SETPRIV.join(", ")} is on this host, expected util-linux's setpriv`,
+      `Cannot run container as user ${user?.uid}: none of ${SETPRIV.join(", ")} is on this host, expected util-linux's setpriv`,
     );
   }
+  // Root regains its bounding and inheritable sets with each program that it executes.
+  const removals = dropped.map((bit) => `-cap_${bit}`);
+  const mayBindPorts =
+    user?.uid === POD_USER &&
+    hasBit("CapPrm", NET_BIND_SERVICE) &&
+    !dropped.includes(NET_BIND_SERVICE);
+  const inherited = [...removals, ...(mayBindPorts ? ["+net_bind_service"] : [])];
   return [
     setpriv,
-    `--reuid=${user.uid}`,
-    `--regid=${user.gid}`,
-    user.groups.length === 0 ? "--clear-groups" : `--groups=${user.groups.join(",")}`,
-    ...(user.uid === POD_USER && mayBindPorts() ? PORTS : []),
+    ...(user ? userFlags(user) : []),
+    ...(removals.length > 0 ? [`--bounding-set=${removals.join(",")}`] : []),
+    ...(inherited.length > 0 ? [`--inh-caps=${inherited.join(",")}`] : []),
+    // Pods may listen at ports below 1024, as containers from images may.
+    ...(mayBindPorts ? ["--ambient-caps=+net_bind_service"] : []),
     "--",
     ...command,
   ];
+}
+
+/** Whether a container ends up without the capabilities that it drops. Only root has any. */
+export function appliesDroppedCapabilities(hostUser: ProcessUser | undefined): boolean {
+  return hostUser !== undefined || process.getuid?.() !== 0 || mayDropCapabilities();
 }
 
 /**
@@ -105,11 +121,14 @@ export function wrapAsUser(
  */
 export function withoutNewPrivileges(
   command: readonly string[],
-  { noNewPrivileges, mayGainPrivileges, privileged }: ContainerSecurity = {},
+  security: ContainerSecurity,
   user?: ProcessUser,
 ): readonly string[] {
+  const { noNewPrivileges, mayGainPrivileges, privileged } = security;
   const isOtherUser = user !== undefined && user.uid !== 0;
-  if (!noNewPrivileges && (!isOtherUser || mayGainPrivileges || privileged)) return command;
+  // Without root, only this keeps a setuid program from bringing dropped capabilities back.
+  const isNeeded = noNewPrivileges || (dropsCapabilities(security) && !mayDropCapabilities());
+  if (!isNeeded && (!isOtherUser || mayGainPrivileges || privileged)) return command;
   // Without setpriv, an event says that the field is not applied.
   const setpriv = findSetpriv();
   return setpriv === undefined ? command : [setpriv, "--no-new-privs", "--", ...command];
@@ -119,13 +138,36 @@ export function findSetpriv(): string | undefined {
   return SETPRIV.find((path) => existsSync(path));
 }
 
-/** Lets pods listen at ports below 1024, as containers from images may. */
-const PORTS = ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service"];
-/** Number of CAP_NET_BIND_SERVICE (capabilities(7)). */
-const NET_BIND_SERVICE = 10n;
+const NET_BIND_SERVICE = CAPABILITIES.indexOf("NET_BIND_SERVICE");
+const SETPCAP = CAPABILITIES.indexOf("SETPCAP");
 
-function mayBindPorts(): boolean {
-  return ((readOwnCapabilities("CapPrm") >> NET_BIND_SERVICE) & 1n) === 1n;
+function userFlags({ uid, gid, groups }: ProcessUser): readonly string[] {
+  const groupsFlag = groups.length === 0 ? "--clear-groups" : `--groups=${groups.join(",")}`;
+  return [`--reuid=${uid}`, `--regid=${gid}`, groupsFlag];
+}
+
+function dropsCapabilities({ privileged, capabilities }: ContainerSecurity): boolean {
+  return !privileged && capabilities !== undefined && capabilities.drop.length > 0;
+}
+
+/** Returns the numbers of the agent's capabilities that the container drops, and does not add. */
+function droppedBits({ capabilities }: ContainerSecurity): readonly number[] {
+  const added = capabilities?.add.map(shortName) ?? [];
+  const dropped = capabilities?.drop.map(shortName) ?? [];
+  const dropsAll = dropped.includes("ALL") && !added.includes("ALL");
+  return CAPABILITIES.flatMap((name, bit) =>
+    (dropsAll || dropped.includes(name)) && !added.includes(name) && hasBit("CapBnd", bit)
+      ? bit
+      : [],
+  );
+}
+
+function mayDropCapabilities(): boolean {
+  return findSetpriv() !== undefined && hasBit("CapPrm", SETPCAP);
+}
+
+function hasBit(set: "CapBnd" | "CapPrm", bit: number): boolean {
+  return ((readOwnCapabilities(set) >> BigInt(bit)) & 1n) === 1n;
 }
 
 const SETPRIV: readonly string[] = ["/usr/bin/setpriv", "/bin/setpriv"];

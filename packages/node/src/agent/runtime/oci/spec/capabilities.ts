@@ -1,4 +1,5 @@
 /** Capabilities of a container (capabilities(7)). Pure. */
+import { CAPABILITIES, shortName } from "../../capability-names.js";
 import type { ContainerSecurity } from "../../model/container-config.js";
 import type { CapabilitySet } from "./runtime-spec.js";
 
@@ -20,15 +21,6 @@ const DEFAULT: readonly string[] = [
   "AUDIT_WRITE",
 ];
 
-/** All capabilities in the order of their bits, starting at 0 (linux/capability.h). */
-const ALL: readonly string[] = (
-  "CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE " +
-  "NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT " +
-  "SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE " +
-  "AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ " +
-  "PERFMON BPF CHECKPOINT_RESTORE"
-).split(" ");
-
 /**
  * Returns the names in the kernel's format. `own` is the mask of the agent's own capabilities
  * (CapBnd in its status). ALL is limited to this mask. If a capability outside the mask is
@@ -38,7 +30,7 @@ export function containerCapabilities(
   { privileged, capabilities }: ContainerSecurity,
   own: bigint,
 ): readonly string[] {
-  const known = ALL.filter((_, bit) => (own & (1n << BigInt(bit))) !== 0n);
+  const known = CAPABILITIES.filter((_, bit) => (own & (1n << BigInt(bit))) !== 0n);
   if (privileged) return known.map(fullName);
   const { add = [], drop = [] } = capabilities ?? {};
   const [added, dropped] = [add, drop].map((names) => names.map(shortName));
@@ -57,10 +49,6 @@ export function capabilitySets(
   names: readonly string[],
 ): Readonly<Record<CapabilitySet, readonly string[]>> {
   return { bounding: names, effective: names, permitted: names, inheritable: [], ambient: [] };
-}
-
-function shortName(name: string): string {
-  return name.toUpperCase().replace(/^CAP_/, "");
 }
 
 function fullName(name: string): string {

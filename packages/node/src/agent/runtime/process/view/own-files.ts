@@ -1,6 +1,6 @@
 /**
  * Gives a pod's processes their own host name, /etc/hosts, /etc/resolv.conf and service account
- * folder. Also hides some of the machine's files; the rest stay visible. The pod's files are
+ * folder. Also protects read-only volumes, and hides some of the machine's files. The pod's files are
  * mounted over the machine's in a mount namespace, so no other process sees them. Needs Linux and
  * permission to mount.
  */
@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import { mayMount } from "../../mounts.js";
+import type { MountAccess } from "./mount-access.js";
 
 export interface PodNameFiles {
   /** The host name. Default: the machine's name. */
@@ -32,8 +33,9 @@ export interface HiddenFiles {
 const UNSHARE = "/usr/bin/unshare";
 
 /**
- * The script's arguments are a host name, a folder with its visible paths, pairs of files, and the
- * command. Writing the kernel's hostname file sets the name in this namespace only. The root user
+ * The script's arguments are a host name, a folder with its visible paths, pairs of a mode and a
+ * path (mount-access.ts), pairs of files, and the command.
+ * Writing the kernel's hostname file sets the name in this namespace only. The root user
  * of a user namespace may not write that file, and uses hostname(1) instead.
  *
  * An empty folder is mounted over the hidden folder, and the visible paths are mounted into it. The
@@ -43,8 +45,8 @@ const ENTER = `
 [ -z "$1" ] || { echo "$1" >/proc/sys/kernel/hostname; } 2>/dev/null || hostname "$1" || exit 125
 home=$2
 shift 2
+here=$(pwd -P)
 if [ -n "$home" ]; then
-  here=$(pwd -P)
   exec 9<"$home"
   /bin/mount -t tmpfs -o mode=0755,size=1m tmpfs "$home" || exit 125
   while [ "$1" != -- ]; do
@@ -57,9 +59,16 @@ if [ -n "$home" ]; then
     shift
   done
   exec 9<&-
-  cd "$here" || exit 125
 fi
 shift
+while [ "$1" != -- ]; do
+  [ "$2" = / ] || /bin/mount --rbind "$2" "$2" || exit 125
+  # A second call, because only a remount keeps the flags that a user namespace may not remove.
+  [ "$1" = rw ] || /bin/mount -o remount,bind,ro "$2" || exit 125
+  shift 2
+done
+shift
+cd "$here" || exit 125
 while [ "$1" != -- ]; do
   /bin/mount --bind "$1" "$2" || exit 125
   shift 2
@@ -75,7 +84,12 @@ export function canOverrideFiles(): boolean {
 /** Returns a command that runs `command` with these files in place of the machine's. */
 export function withFileOverrides(
   { hostname, hosts, resolvConf, account }: PodNameFiles,
-  { files: hidden, home, passwd }: HiddenFiles,
+  {
+    files: hidden,
+    home,
+    passwd,
+    access,
+  }: HiddenFiles & { readonly access: readonly MountAccess[] },
   command: readonly string[],
 ): readonly string[] {
   const files = [
@@ -85,10 +99,20 @@ export function withFileOverrides(
     [resolvConf, "/etc/resolv.conf"],
     [account, account && serviceAccountMountPoint()],
   ].flatMap(([own, machines]) => (own && machines && existsSync(machines) ? [own, machines] : []));
-  if (hostname === undefined && files.length === 0 && !home) return command;
+  if (hostname === undefined && files.length === 0 && access.length === 0 && !home) return command;
   const namespaces = ["--mount", ...(hostname === undefined ? [] : ["--uts"])];
   const visible = home?.visible.filter((path) => existsSync(join(home.path, path))) ?? [];
-  const words = [hostname ?? "", home?.path ?? "", ...visible, "--", ...files, "--"];
+  const modes = access.flatMap(({ mode, path }) => [mode, path]);
+  const words = [
+    hostname ?? "",
+    home?.path ?? "",
+    ...visible,
+    "--",
+    ...modes,
+    "--",
+    ...files,
+    "--",
+  ];
   const program = ["/bin/sh", "-c", ENTER, "sagong-view", ...words];
   // Later mounts of the machine become visible, but mounts made here do not become visible on the
   // machine.
