@@ -69,7 +69,7 @@ export { MinHeap } from "./min-heap.js";
 // System errors
 export { hasCode } from "./error-code.js";
 // Local HTTP ports
-export { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js";
+export { websiteRefusal } from "./website-refusal.js";
 // Disk space
 export { type DiskReserve, bytesNeededToResume, reserveBytesOf } from "./disk-reserve.js";
 // Decoding of text files

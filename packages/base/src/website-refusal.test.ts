@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js";
+import { websiteRefusal } from "./website-refusal.js";
+
+const FIREFOX = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
+const originRefusal = (origin?: string) => websiteRefusal({ headers: { origin } });
+const hostRefusal = (host?: string) => websiteRefusal({ headers: { host, "user-agent": FIREFOX } });
 
 describe("rejecting requests from websites", () => {
   it("accepts only local origins", () => {
@@ -16,7 +20,7 @@ describe("rejecting requests from websites", () => {
     expect(foreign.filter((host) => hostRefusal(host))).toEqual(foreign);
   });
 
-  it("accepts any host when listening on an externally reachable address", () => {
+  it("accepts any host from other programs, except on a loopback address", () => {
     const at = (localAddress: string) =>
       websiteRefusal({ headers: { host: "example.com" }, socket: { localAddress } });
     expect(at("192.0.2.1")).toBeUndefined();

@@ -8,30 +8,39 @@
 const PRIVATE_NAME =
   /^(?:[\d.]+|\[[\da-f:.]+\]|[^.]*|.+\.(?:localhost|local|localdomain|internal|test|home\.arpa))$/;
 const LOCAL_ORIGIN = /^https?:\/\/(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i;
+/** Browsers name their engine. Monitors and PowerShell only begin with `Mozilla/5.0`. */
+const BROWSER_ENGINE = /\b(?:AppleWebKit|Gecko)\//;
+const LOOPBACK = /^(?:(?:::ffff:)?127\.|::1$)/;
 
-/** Returns the reason to refuse a request with this `Origin`. Pages of this machine are accepted. */
-export function originRefusal(origin: string | undefined): string | undefined {
-  if (origin === undefined || LOCAL_ORIGIN.test(origin)) return undefined;
-  return `Origin is ${JSON.stringify(origin)}, expected none or a page of localhost`;
+interface WebRequest {
+  readonly headers: {
+    readonly host?: string | undefined;
+    readonly origin?: string | undefined;
+    readonly "user-agent"?: string | undefined;
+  };
+  /** On a loopback address, the `Host` of all clients is checked. Otherwise only that of browsers. */
+  readonly socket?: { readonly localAddress?: string | undefined };
 }
 
-/** Returns the reason to refuse a request with this `Host`. Only for ports on a loopback address. */
-export function hostRefusal(host = ""): string | undefined {
-  if (PRIVATE_NAME.test(host.toLowerCase().replace(/:\d*$/, ""))) return undefined;
-  return `Host is ${JSON.stringify(host)}, expected localhost, an address, or a name in .localhost, .local, .internal or .test`;
+/** The origins and hosts that the user has allowed. */
+interface Allowed {
+  readonly isOriginAllowed?: boolean;
+  readonly isHostAllowed?: boolean;
 }
 
 /**
- * Checks both `Host` and `Origin`. `Host` is only checked on loopback, because other machines may
- * reach this machine under any name.
+ * Returns the reason to refuse a request. Pages of this machine are accepted. Other machines may
+ * reach this one under any name, unless they use a browser.
  */
-export function websiteRefusal({
-  headers,
-  socket,
-}: {
-  readonly headers: { readonly host?: string | undefined; readonly origin?: string | undefined };
-  readonly socket: { readonly localAddress?: string | undefined };
-}): string | undefined {
-  const isLoopback = /^(?:(?:::ffff:)?127\.|::1$)/.test(socket.localAddress ?? "");
-  return originRefusal(headers.origin) ?? (isLoopback ? hostRefusal(headers.host) : undefined);
+export function websiteRefusal(
+  { headers: { origin, host = "", "user-agent": agent = "" }, socket }: WebRequest,
+  { isOriginAllowed = false, isHostAllowed = false }: Allowed = {},
+): string | undefined {
+  if (origin !== undefined && !isOriginAllowed && !LOCAL_ORIGIN.test(origin)) {
+    return `Origin is ${JSON.stringify(origin)}, expected none or a page of localhost`;
+  }
+  const isBrowser = origin !== undefined || BROWSER_ENGINE.test(agent);
+  if (isHostAllowed || !(isBrowser || LOOPBACK.test(socket?.localAddress ?? ""))) return undefined;
+  if (PRIVATE_NAME.test(host.toLowerCase().replace(/:\d*$/, ""))) return undefined;
+  return `Host is ${JSON.stringify(host)}, expected localhost, an address, or a name in .localhost, .local, .internal or .test`;
 }

@@ -144,17 +144,16 @@ describe("HTTP on the client port", () => {
     expect(await statusOf(`${url}/v3/kv/put`, { origin: "http://localhost:3000" })).toBe(200);
   });
 
-  it.each([
-    { guardedPrefix: "/registry/", status: 403 },
-    { guardedPrefix: undefined, status: 200 },
-  ])(
-    "the metrics port returns $status to a website if the guarded prefix is $guardedPrefix",
-    async ({ guardedPrefix, status }) => {
+  it.each(["/registry/", undefined])(
+    "the metrics port refuses a website if the guarded prefix is %s",
+    async (guardedPrefix) => {
       const listenMetricsUrls = [{ text: "http://127.0.0.1:0", host: "127.0.0.1", port: 0 }];
       const { metricsUrl } = await setup({ guardedPrefix, listenMetricsUrls });
       for (const path of ["/metrics", "/health"]) {
-        for (const headers of FOREIGN)
-          expect(await statusOf(metricsUrl + path, headers)).toBe(status);
+        for (const headers of FOREIGN) {
+          const browser = { ...headers, "user-agent": "Mozilla/5.0 Gecko/20100101" };
+          expect(await statusOf(metricsUrl + path, browser)).toBe(403);
+        }
         expect(await statusOf(metricsUrl + path, {})).toBe(200);
       }
     },
@@ -163,14 +162,18 @@ describe("HTTP on the client port", () => {
   it("lets a remote Prometheus reach the metrics port under any host name", () => {
     const access = new WebAccess({ guardedPrefix: "/registry/" });
     const refusalOf = (peer: string): string | undefined =>
-      access.checkMetricsRequest({ peer, headers: { host: "one.example.com:2381" } });
+      access.checkWebsiteRequest({
+        peer,
+        isSecure: false,
+        headers: { host: "one.example.com:2381" },
+      });
     expect(refusalOf("10.0.0.9:40000")).toBeUndefined();
     expect(refusalOf("::1:40000")).toContain("Host is");
   });
 
   it.each([
     { cors: ["https://example.com"], hostWhitelist: ["example.com"] },
-    { guardedPrefix: undefined },
+    { guardedPrefix: undefined, cors: ["*"], hostWhitelist: ["*"] },
   ])("accepts a website with %j, as etcd does", async (overrides) => {
     const { url } = await setup(overrides);
     const headers = { origin: "https://example.com", host: "example.com" };

@@ -9,4 +9,13 @@ export interface Correction {
   readonly why: string;
 }
 
-export const CORRECTIONS: readonly Correction[] = [];
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    part: "commands",
+    changes: [
+      "sagong store --cors default is gone",
+      "sagong store --host-whitelist default is gone",
+    ],
+    why: "With the default *, any website could read and delete all keys through its visitor's browser.",
+  },
+];

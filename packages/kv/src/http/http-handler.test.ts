@@ -188,10 +188,33 @@ describe("other paths", () => {
 });
 
 describe("browsers", () => {
-  it("are allowed from any host and origin by default", async () => {
+  const CHROME = { "user-agent": "Mozilla/5.0 (X11) AppleWebKit/537.36 Chrome/156.0.0.0" };
+  const [host, origin] = ["page.example:2379", "http://page.example"];
+
+  it.each([
+    { origin },
+    { origin: "null" },
+    { host, origin: `http://${host}` },
+    { host, ...CHROME },
+  ])("are refused by default, with the flags that allow them: %j", async (headers) => {
     const { ask } = await start();
-    const headers = { host: "page.example", origin: "http://page.example" };
-    expect(await ask("/health", "OPTIONS", headers)).toMatchObject({ status: 200, origin: "*" });
+    const body = expect.stringContaining("--cors");
+    for (const method of ["OPTIONS", "POST", "GET"]) {
+      expect(await ask("/v3/kv/range", method, headers)).toMatchObject({ status: 403, body });
+    }
+    const open = await start({}, { cors: ["*"], hostWhitelist: ["*"] });
+    expect(await open.ask("/health", "GET", headers)).toMatchObject({ status: 200, origin: "*" });
+  });
+
+  it.each([
+    { host },
+    { host: "10.0.0.1:2379", ...CHROME },
+    { host: "10.0.0.1:2379", origin: "http://10.0.0.1:2379" },
+    { origin: "http://localhost:3000" },
+  ])("do not hinder other programs and local pages: %j", async (headers) => {
+    const { ask } = await start();
+    const answer = await ask("/health", "GET", headers);
+    expect(answer).toMatchObject({ status: 200, origin: headers.origin });
   });
 
   it("are limited to the listed hosts and origins", async () => {
@@ -201,10 +224,11 @@ describe("browsers", () => {
       status: 421,
       body: expect.stringContaining('"evil.example"') as string,
     });
-    const host = "[::1]:2379";
-    const [mine, other] = ["http://page.example", "http://other.example"];
-    expect((await ask("/health", "GET", { host, origin: mine })).origin).toBe(mine);
-    expect((await ask("/health", "GET", { host, origin: other })).origin).toBeUndefined();
+    const from = (page: string) => ask("/health", "GET", { host: "[::1]:2379", origin: page });
+    expect((await from(origin)).origin).toBe(origin);
+    for (const other of ["http://other.example", "http://localhost:3000"]) {
+      expect(await from(other)).toMatchObject({ status: 403, origin: undefined });
+    }
   });
 });
 

@@ -128,8 +128,7 @@ class Routes {
     const [, first = "", check] = url.pathname.split("/");
     const { client, metricsAccess } = this.#options;
     const isListed = HTTP_ROUTES.some((route) => `${url.pathname}/`.startsWith(`${route}/`));
-    const website =
-      client?.access.checkWebsiteRequest(request) ?? metricsAccess?.checkMetricsRequest(request);
+    const website = (client?.access ?? metricsAccess)?.checkWebsiteRequest(request);
     if (website !== undefined) return textReply(403, `${website}\n`);
     if (client) {
       const refusal = client.access.admit(request, response);
@@ -142,12 +141,6 @@ class Routes {
         const path = url.pathname.replace(GATEWAY_PATH, "/v3");
         const { gateway, sockets } = client;
         if (sockets && isWebSocketUpgrade(request)) {
-          // Browsers allow every page to open a WebSocket without asking the server. So a page may
-          // open one only if it may also read responses.
-          const isForeign = request.headers["origin"] !== undefined;
-          if (isForeign && !response.hasHeader("access-control-allow-origin")) {
-            return textReply(403, "This origin is not allowed (--cors)\n");
-          }
           await answerOverSocket(path, request, { gateway, ...sockets });
           return undefined;
         }

@@ -23,9 +23,9 @@ export interface SecurityConfig {
   readonly peerTls?: TlsFiles | undefined;
   /** TLS versions and ciphers for clients and peers. Default: Node's, with at least TLS 1.2. */
   readonly tlsProtocol?: TlsProtocol | undefined;
-  /** Origins whose web pages may read responses over HTTP. Default: all. */
+  /** Origins whose web pages may use the store over HTTP. Default: pages of localhost. */
   readonly cors?: readonly string[] | undefined;
-  /** Host names that HTTP requests without TLS may use. Default: all. */
+  /** Host names that HTTP requests without TLS may use. Default: only browsers are restricted. */
   readonly hostWhitelist?: readonly string[] | undefined;
 }
 
@@ -165,13 +165,13 @@ export const SECURITY: FlagGroup<
     },
     cors: {
       kind: NAMES,
-      default: "*",
-      help: "Comma-separated origins whose web pages may read answers over HTTP.",
+      default: "",
+      help: "Comma-separated origins whose web pages may use the store, or * for all. Default: pages of localhost.",
     },
     "host-whitelist": {
       kind: NAMES,
-      default: "*",
-      help: "Comma-separated host names that HTTP requests without TLS may use.",
+      default: "",
+      help: "Comma-separated host names that HTTP requests without TLS may use, or * for all. Default: all, but browsers only addresses and private names.",
     },
   },
   read(flags, isGiven) {
