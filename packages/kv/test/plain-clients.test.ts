@@ -1,6 +1,7 @@
 /** Clients without a certificate cannot harm the owners of guarded keys, and websites cannot use the store. */
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
+import { Readable } from "node:stream";
 import { encodeUtf8 as bytes, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { memoryMemberDisk, startStore, type StoreConfig } from "@sagong/kv";
@@ -10,7 +11,16 @@ import {
   MaintenanceService,
   MoveLeaderRequest,
 } from "@sagong/kv/client";
+import { createChannel, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, onTestFinished } from "vitest";
+import {
+  KvService,
+  LeaseService,
+  RangeRequest,
+  WatchCreateRequest,
+  type WatchResponse,
+  WatchService,
+} from "../src/gen/rpc.js";
 import { WebAccess } from "../src/http/cors-and-host-whitelist.js";
 import { clusterConfigs } from "./member-cluster.js";
 
@@ -113,6 +123,44 @@ describe("a client without a certificate", () => {
     first.abort();
     await expect.poll(() => firstEvent(plain, later.signal)).toMatchObject({ done: false });
     later.abort();
+  });
+});
+
+describe("a store whose heap is full of watches", () => {
+  it("refuses watches and streams, still renews leases, and recovers", async () => {
+    const { url, plain } = await setup({ guardedPrefix: undefined }, 8 * MIB);
+    const channel = createChannel({ endpoint: url });
+    onTestFinished(() => channel.close());
+    const value = WatchCreateRequest.create({ key: OWN });
+    const fill = async (): Promise<{ count: number; cancel: () => void }> => {
+      const stream = channel.duplex(WatchService.methods.watch);
+      const responses = stream.responses[Symbol.asyncIterator]();
+      for (let count = 0; count < 2_000; count++) {
+        await stream.send({ requestUnion: { kind: "createRequest", value } });
+        const { cancelReason } = (await responses.next()).value as WatchResponse;
+        if (cancelReason === "") continue;
+        expect(cancelReason).toMatch(/^too many watches.*--max-old-space-size/);
+        return { count, cancel: () => stream.cancel() };
+      }
+      throw new Error("no watch was refused");
+    };
+    const first = await fill();
+    expect(first.count).toBeGreaterThan(500);
+    const whole = () =>
+      Readable.from(
+        channel.serverStream(KvService.methods.rangeStream, RangeRequest.create(ALL)),
+      ).toArray();
+    await expect(whole()).rejects.toMatchObject({ code: StatusCode.resourceExhausted });
+    const { id } = await plain.leaseGrant({ ttl: 60 });
+    const renewals = channel.duplex(LeaseService.methods.leaseKeepAlive);
+    await renewals.send({ id });
+    renewals.end();
+    expect(await Readable.from(renewals.responses).toArray()).toMatchObject([{ id, ttl: 60 }]);
+    await plain.put({ key: SECRET });
+
+    first.cancel();
+    await whole();
+    expect((await fill()).count).toBe(first.count);
   });
 });
 

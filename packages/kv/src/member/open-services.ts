@@ -2,7 +2,12 @@
  * Opens a member's etcd services, with a guard in front of every method, and its peer services.
  * Locks and elections are clients of the other services, with the permissions of their callers.
  */
-import { createHealthService, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
+import {
+  createHealthService,
+  createMemoryChannel,
+  type ServerCall,
+  type ServiceImplementation,
+} from "@sagong/rpc";
 import type { Access } from "../authentication/access.js";
 import type { Fairness } from "../fairness/open-fairness.js";
 import { createFollowService } from "../follow/follow-service.js";
@@ -24,6 +29,7 @@ import {
 import { SlowRequestLog } from "../rpc/slow-request-log.js";
 import type { KvApi, LeaseApi } from "../rpc/store-api.js";
 import { takeTurns } from "../rpc/take-turns.js";
+import { WatchBudget } from "../rpc/watch-budget.js";
 import { createWatchService } from "../rpc/watch-service.js";
 import type { Upkeep } from "../upkeep/open-upkeep.js";
 import type { AuthRequests } from "./auth-requests.js";
@@ -70,8 +76,8 @@ export interface Services {
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 
 /**
- * Heap budget for watches by callers who cannot access guarded keys, as a share of the state's heap
- * limit.
+ * Heap budget for watches and streams of callers who cannot access guarded keys, as a share of the
+ * state's heap limit. It is their own, so they cannot exhaust the main one.
  */
 const PLAIN_WATCH_SHARE = 1 / 4;
 
@@ -88,11 +94,16 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
   const isClosedTo =
     guard &&
     ((call: Parameters<GuardedKeyAccess["keysForbiddenTo"]>[0]) => !!guard.keysForbiddenTo(call));
+  const { limitBytes } = parts.upkeep.quota.heap;
+  const usual = new WatchBudget(limitBytes);
+  const plain = new WatchBudget(limitBytes * PLAIN_WATCH_SHARE);
+  const budgetOf = (call: ServerCall): WatchBudget => (isClosedTo?.(call) ? plain : usual);
   const addGuard = (service: ServiceImplementation): ServiceImplementation =>
     intercept(guardMethods(service, { ...parts, startup, isClosedTo }), {
       ...edge,
       clientUse,
       slowCalls,
+      budgetOf,
       clients: fairness.clients,
     });
   const basic = [
@@ -101,7 +112,7 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
     takeTurns(createClusterService(maintenance), fairness),
     takeTurns(createMaintenanceService(maintenance), fairness),
     takeTurns(createAuthService(parts.users), fairness),
-    watchService(context, parts),
+    watchService(context, parts, budgetOf),
     createFollowService(follower, parts.header),
   ].map((service) => addGuard(guardCopy(service, follower, context.config.follow)));
   const queues = { ...context, channel: createMemoryChannel(basic, { clock }) };
@@ -142,7 +153,8 @@ function interceptorDependenciesOf(
 
 function watchService(
   { config, state, clientUse, clock, random, metrics }: MemberContext,
-  { header, background, guard, access, consensus, upkeep, fairness }: ServiceParts,
+  { header, background, guard, access, consensus, fairness }: ServiceParts,
+  budgetOf: (call: ServerCall) => WatchBudget,
 ): ServiceImplementation {
   const { watchable, store } = state;
   return createWatchService({
@@ -159,7 +171,7 @@ function watchService(
     fragmentBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
     closedTo: (call) => guard?.keysForbiddenTo(call),
     oldestRevisionOf: (call) => guard?.compactionOf(call)?.revision ?? 0,
-    plainWatchBytesMax: upkeep.quota.heap.limitBytes * PLAIN_WATCH_SHARE,
+    budgetOf,
     access,
     fairness,
   });

@@ -22,6 +22,7 @@ import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
 import type { SlowRequestLog } from "./slow-request-log.js";
 import { toRpcError } from "./status-codes.js";
 import type { LeaderAvailability } from "./store-api.js";
+import type { WatchBudget } from "./watch-budget.js";
 
 export interface InterceptorDependencies {
   readonly leader: LeaderAvailability;
@@ -36,6 +37,8 @@ export interface InterceptorDependencies {
   readonly slowCalls?: SlowRequestLog;
   /** Counts the bytes of watch events. Undefined if the callers are members. */
   readonly clients?: Pick<Clients, "ticketOf">;
+  /** Limits the open streams. Undefined if the callers are members. */
+  readonly budgetOf?: (call: ServerCall) => WatchBudget;
   /** Called when a request has found that the database is damaged or cannot be read. The member must stop. */
   readonly onUnreadable: (error: unknown) => void;
 }
@@ -70,7 +73,7 @@ export function intercept(
       case "server-stream":
       case "duplex":
         // `implement` has checked the handler. Both kinds of streams return an async iterable.
-        handlers[name] = interceptStream(handler as AnyStream, observer, dependencies);
+        handlers[name] = interceptStream(handler as AnyStream, observer, { ...dependencies, name });
         break;
       case "client-stream":
         throw new Error(`Cannot serve ${method.path}: etcd has no client streams`);
@@ -129,19 +132,30 @@ function interceptUnary(
 function interceptStream(
   handler: AnyStream,
   observer: MethodObserver,
-  { leader, clock, clientUse, clients }: InterceptorDependencies,
+  {
+    leader,
+    clock,
+    clientUse,
+    clients,
+    budgetOf,
+    name,
+  }: InterceptorDependencies & { readonly name: string },
 ): AnyStream {
   return (input, call) => {
     const startedMs = clock.monotonicMs();
     observer.recordStart();
     clientUse?.recordCall(startedMs);
+    let release: (() => void) | undefined;
     try {
       if (!leader.hasLeader()) requireLeader(call);
+      release = budgetOf?.(call).openStream(call, name === "leaseKeepAlive");
       const needsLeader = requiresLeader(call);
       const responses = handler(observer.countRequests(input), call);
       if (!(responses instanceof Outbox)) {
         const bounded = needsLeader ? endOnLeaderLoss(responses, leader) : responses;
-        return observeStream(bounded, observer, startedMs);
+        // A generator that is never read does not reach its end.
+        if (release) call.signal.addEventListener("abort", release);
+        return observeStream(bounded, observer, startedMs, release);
       }
       const forget = needsLeader
         ? leader.onLeaderMissing(() => responses.abandon(new StoreError("noLeader")))
@@ -154,15 +168,18 @@ function interceptStream(
         },
         ended: () => {
           forget?.();
+          release?.();
           observer.recordSuccess(startedMs);
         },
         failed: (error) => {
           forget?.();
+          release?.();
           return observer.recordError(error, startedMs);
         },
       });
       return responses;
     } catch (error) {
+      release?.();
       throw observer.recordError(error, startedMs);
     }
   };
@@ -172,6 +189,7 @@ async function* observeStream(
   responses: AsyncIterable<unknown>,
   observer: MethodObserver,
   startedMs: number,
+  onEnd: (() => void) | undefined,
 ): AsyncGenerator<unknown> {
   try {
     for await (const response of responses) {
@@ -181,6 +199,8 @@ async function* observeStream(
     observer.recordSuccess(startedMs);
   } catch (error) {
     throw observer.recordError(error, startedMs);
+  } finally {
+    onEnd?.();
   }
 }
 

@@ -16,7 +16,7 @@ import {
   WatchService,
 } from "../gen/rpc.js";
 import { statusText } from "./status-codes.js";
-import { WatchBudget } from "./watch-budget.js";
+import type { WatchBudget } from "./watch-budget.js";
 import { WatchResponses } from "./watch-response.js";
 import { WatchSession, type WatchSessionDependencies } from "./watch-session.js";
 
@@ -29,8 +29,7 @@ interface WatchServiceDependencies extends Omit<
   readonly closedTo: (call: ServerCall) => GuardedKeys | undefined;
   /** The oldest revision that callers without access to guarded keys may watch. */
   readonly oldestRevisionOf: (call: ServerCall) => number;
-  /** Maximum heap bytes for the watches of all callers without access to guarded keys. */
-  readonly plainWatchBytesMax: number;
+  readonly budgetOf: (call: ServerCall) => WatchBudget;
   readonly access: Access;
   readonly fairness: Fairness;
   /** Requests are read only when the member has caught up after its start. */
@@ -39,15 +38,9 @@ interface WatchServiceDependencies extends Omit<
 
 export function createWatchService(dependencies: WatchServiceDependencies): ServiceImplementation {
   const responses = new WatchResponses(dependencies.header);
-  const usual = new WatchBudget();
-  // Callers without access to guarded keys have their own budget, so they cannot exhaust the main
-  // one.
-  const plain = new WatchBudget(dependencies.plainWatchBytesMax);
   return implement(WatchService, {
-    watch: (requests, call) => {
-      const budget = dependencies.closedTo(call) ? plain : usual;
-      return watch(requests, call, { ...dependencies, responses, budget });
-    },
+    watch: (requests, call) =>
+      watch(requests, call, { ...dependencies, responses, budget: dependencies.budgetOf(call) }),
   });
 }
 

@@ -279,10 +279,7 @@ export class WatchSession implements WatchSink {
     if (this.#watches.size >= WATCHES_MAX) {
       return `too many watches on this stream, expected at most ${WATCHES_MAX}`;
     }
-    if (!this.#dependencies.budget.hasRoomForWatch) {
-      return "too many watches of clients without a certificate: they fill their share of the heap";
-    }
-    return undefined;
+    return this.#dependencies.budget.refusal();
   }
 
   #nextFreeId(): number {
