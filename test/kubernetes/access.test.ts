@@ -271,6 +271,36 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/reference/operate/acces
     expect(overHttp).toEqual([]);
   });
 
+  it("lets another user read only health and metrics of the store", async ({ skip }) => {
+    if (process.getuid?.() !== 0 || !findTool("etcdctl")) skip("skipped: needs root and etcdctl");
+    const store = at("http", 2379);
+    const asOther = (program: string, ...args: readonly string[]): string => {
+      const as = { uid: OTHER_UID, gid: OTHER_UID, encoding: "utf8" } as const;
+      const { stdout, stderr } = spawnSync(program, args, as);
+      return stdout + stderr;
+    };
+    const send = (text: string): string =>
+      asOther(
+        "bash",
+        "-c",
+        `exec 3<>/dev/tcp/127.0.0.1/${2379 + OFFSET}; printf '${text}' >&3; cat <&3`,
+      );
+    expect(await cluster.etcdctl(["put", "marker", "private"])).toMatchObject({ code: 0 });
+    const range = `POST /v3/kv/range HTTP/1.1\r\nhost: localhost\r\ncontent-length: 18\r\n\r\n{"key":"bWFya2Vy"}`;
+    expect(send(range)).toMatch(/^HTTP\/1.1 403 [^]*only from the user/);
+    const both = send(`GET /metrics HTTP/1.1\r\nhost: localhost\r\n\r\n${range}`);
+    expect(both).toContain("etcd_server_has_leader 1");
+    expect(both.match(/^HTTP\/1.1 /gm)).toHaveLength(1);
+    // The kernel shows root as the owner of a socket that its user has closed.
+    const remove = range.replace("/range", "/deleterange");
+    asOther("bash", "-c", `printf '${remove}' >/dev/tcp/127.0.0.1/${2379 + OFFSET}`);
+    const etcdctl = findTool("etcdctl") ?? "";
+    expect(
+      asOther(etcdctl, `--endpoints=${store}`, "--command-timeout=1s", "get", "marker"),
+    ).not.toContain("private");
+    expect((await cluster.etcdctl(["get", "marker"])).stdout).toContain("private");
+  });
+
   it("describes access to the node agent correctly, and lists all its routes", async () => {
     expect(findUnlistedRoutes("The node agent", AGENT_ROUTES)).toEqual([]);
     const agent = at("https", 10_250);

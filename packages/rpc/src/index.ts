@@ -40,6 +40,7 @@ export { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.j
 export { DEFAULT_TRANSPORT, type Transport, TRANSPORTS } from "./transport.js";
 export { createServer } from "./create-server.js";
 export { ConnectionListener, UPGRADE_HEAD_BYTES_MAX } from "./listener/connection-listener.js";
+export { admitOwnUser } from "./listener/admit-own-user.js";
 export { closeIfNotYetValid } from "./listener/close-if-not-yet-valid.js";
 export { peerIdentityOf, type PeerCertificateInfo, subjectOf } from "./listener/peer-identity.js";
 export { CONNECTION_HEADERS } from "./http/connection-headers.js";

@@ -117,6 +117,8 @@ export interface ListenRequest extends ListenAddress {
    * server has a certificate, otherwise "plain".
    */
   readonly security?: "plain" | "tls" | "either";
+  /** Whether only this process's user and root may connect without TLS. For loopback addresses. */
+  readonly isPrivate?: boolean;
 }
 
 /** Bytes that were received and sent by all connections since the server was created. */

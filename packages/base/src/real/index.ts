@@ -28,6 +28,7 @@ export { readStream } from "./read-stream.js";
 export { waitForDrain, waitUntilClosed } from "./stream-waits.js";
 export { replaceFile, replaceFileDurably, replaceSharedFile } from "./platform/replace-file.js";
 export { renamePath, renamePathSync } from "./platform/rename-path.js";
+export { isFromOwnUser } from "./platform/socket-owner.js";
 export { pollPipeEnd } from "./platform/poll-pipe-end.js";
 export { kubeconfigHomes } from "./platform/kubeconfig-homes.js";
 export { DirectFile } from "./direct-file.js";

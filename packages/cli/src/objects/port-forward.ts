@@ -4,6 +4,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, hostAndPort } from "@sagong/base";
+import { isFromOwnUser } from "@sagong/base/real";
 import { aborted, type Command, type Io, printError } from "@sagong/base/terminal";
 import {
   findLogSources,
@@ -35,7 +36,7 @@ export const portForwardCommand: Command = objectCommand<PortForwardFlags>({
   options: [
     option(
       "--address <addresses>",
-      "addresses to listen on, comma-separated (default: localhost)",
+      "addresses to listen on, comma-separated (default: localhost, on Linux only for your user and root)",
       collectCommaSeparated,
     ),
   ],
@@ -51,7 +52,7 @@ export const portForwardCommand: Command = objectCommand<PortForwardFlags>({
 async function portForward(
   session: Session,
   [target = "", ...ports]: readonly string[],
-  { address = ["localhost"] }: PortForwardFlags,
+  { address }: PortForwardFlags,
 ): Promise<void> {
   const { calls, resources, io, signal } = session;
   const of = parsePodTarget([target], resources, "port-forward");
@@ -68,8 +69,10 @@ async function portForward(
   const servers: Server[] = [];
   try {
     for (const { local, port } of pairs) {
-      const hosts = address.flatMap((one) => (one === "localhost" ? LOCALHOST : one));
-      servers.push(...(await listen(hosts, { local, port, podPorts, io })));
+      const hosts = address?.flatMap((one) => (one === "localhost" ? LOCALHOST : one));
+      servers.push(
+        ...(await listen(hosts ?? LOCALHOST, { local, port, podPorts, io, isPrivate: !hosts })),
+      );
     }
     const end = await Promise.race([podPorts.closed, aborted(signal).then(() => "stopped")]);
     if (end !== "stopped") throw new CommandError("lost connection to pod");
@@ -84,24 +87,36 @@ interface PortForwardOptions {
   readonly port: number;
   readonly podPorts: PodPorts;
   readonly io: Io;
+  /** Whether other users of the machine are refused. */
+  readonly isPrivate: boolean;
 }
 
 /** Listens on the same port at every available address. Rejects if no address is available. */
 async function listen(
   hosts: readonly string[],
-  { local, port, podPorts, io }: PortForwardOptions,
+  { local, port, podPorts, io, isPrivate }: PortForwardOptions,
 ): Promise<readonly Server[]> {
   const servers: Server[] = [];
   const faults: string[] = [];
   let bound = local;
+  const forward = async (socket: Socket): Promise<string | undefined> => {
+    socket.on("error", () => socket.destroy()); // The client has left.
+    if (isPrivate && !(await isFromOwnUser(socket))) {
+      socket.destroy();
+      return "the client has left, or belongs to another user; to serve all users, add --address=localhost";
+    }
+    io.out(`Handling connection for ${bound}\n`);
+    return podPorts.forward(socket, port);
+  };
   for (const host of hosts) {
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket: Socket) => {
-      io.out(`Handling connection for ${bound}\n`);
-      void podPorts.forward(socket, port).then((fault) => {
-        if (fault !== undefined) {
-          printError(io, `error: an error occurred forwarding ${bound} -> ${port}: ${fault}`);
-        }
-      });
+      void forward(socket)
+        .catch(errorText)
+        .then((fault) => {
+          if (fault !== undefined) {
+            printError(io, `error: an error occurred forwarding ${bound} -> ${port}: ${fault}`);
+          }
+        });
     });
     server.listen({ host, port: bound });
     try {

@@ -33,6 +33,8 @@ export interface ListenerOptions {
   readonly streamsMax?: number | undefined;
   readonly keepalive?: ServerKeepalive | undefined;
   readonly reusesPort?: boolean | undefined;
+  /** Whether only this process's user and root may connect to loopback addresses without TLS. */
+  readonly isPrivate?: boolean | undefined;
   /** Default: as many connections as the process may have. */
   readonly connectionsMax?: number | undefined;
   readonly strangers?: UnauthenticatedLimits | undefined;
@@ -51,6 +53,8 @@ export interface Listener {
   traffic(): Traffic;
   close(graceMs: number): Promise<void>;
 }
+
+const LOOPBACK = /^(?:127\.[\d.]+|::1|localhost)$/;
 
 export const NO_TRAFFIC: Traffic = { receivedBytes: 0, sentBytes: 0 };
 
@@ -93,7 +97,7 @@ function groupByAddress(urls: readonly StoreUrl[]): readonly (readonly StoreUrl[
 async function listenOn(
   server: RpcServer,
   urls: readonly StoreUrl[],
-  { flag, reusesPort = false }: Pick<ListenerOptions, "flag" | "reusesPort">,
+  { flag, reusesPort = false, isPrivate = false }: ListenerOptions,
 ): Promise<readonly string[]> {
   const [url] = urls;
   if (!url) return [];
@@ -106,7 +110,13 @@ async function listenOn(
       await server.listen({ host, port: 0, path, security });
       return urls.map(({ text }) => text);
     }
-    const { port } = await server.listen({ host, port: url.port, security, reusesPort });
+    const { port } = await server.listen({
+      host,
+      port: url.port,
+      security,
+      reusesPort,
+      isPrivate: isPrivate && LOOPBACK.test(host),
+    });
     const authority = hostAndPort(host, port);
     return urls.map((each) => `${isHttps(each) ? "https" : "http"}://${authority}`);
   } catch (error) {

@@ -147,6 +147,7 @@ async function listenToClients(
       urls: listenClientUrls,
       tls: tls.client?.server,
       flag: "listen-client-urls",
+      isPrivate: config.guardedPrefix !== undefined,
       services: [...member.parts.services, ...createReflectionServices(FILES)],
       ...(listenClientHttpUrls.length > 0 ? {} : { http: createHttpHandler(http) }),
       maxRequestBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,

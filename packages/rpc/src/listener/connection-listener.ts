@@ -20,6 +20,7 @@ import type { Clock } from "@sagong/base";
 import { openFilesMax, SocketWriter } from "@sagong/base/real";
 import type { PeerIdentity } from "../handler.js";
 import type { ListenAddress, ListenRequest, ServerTls, Traffic } from "../server.js";
+import { admitOwnUser, TLS_HANDSHAKE } from "./admit-own-user.js";
 import { ConnectionLimit } from "./connection-limit.js";
 import { peerIdentityOf } from "./peer-identity.js";
 import { readUntil } from "./read-until.js";
@@ -27,8 +28,6 @@ import { createHandshake, type Handshake } from "./tls-handshakes.js";
 
 /** The first bytes of every HTTP/2 connection (RFC 9113 §3.4). No HTTP/1.1 request begins with them. */
 const HTTP2_PREFACE = "PRI * HTTP/2";
-/** The first byte of every TLS connection: a record of type handshake (RFC 8446 §5.1). Never the start of HTTP. */
-const TLS_HANDSHAKE = 0x16;
 /**
  * Idle timeout for HTTP/1.1, as in kube-apiserver. If a client sends a request just when its idle
  * connection is closed, the request fails without an answer.
@@ -179,8 +178,10 @@ export class ConnectionListener {
     path,
     security,
     reusesPort = false,
+    isPrivate = false,
   }: ListenRequest): Promise<ListenAddress> {
-    const listener = createNetServer({ noDelay: true }, this.#createAcceptHandler(security));
+    const accept = this.#createAcceptHandler(security, isPrivate);
+    const listener = createNetServer({ noDelay: true }, accept);
     listener.listen(path === undefined ? { host, port, reusePort: reusesPort } : { path });
     await once(listener, "listening");
     this.#listeners.push(listener);
@@ -248,7 +249,10 @@ export class ConnectionListener {
     });
   }
 
-  #createAcceptHandler(security: ListenRequest["security"]): (socket: Socket) => void {
+  #createAcceptHandler(
+    security: ListenRequest["security"],
+    isPrivate = false,
+  ): (socket: Socket) => void {
     const accepted = security ?? (this.#options.tls ? "tls" : "plain");
     const shakeHands = accepted === "plain" ? undefined : this.#createHandshake();
     return (socket) => {
@@ -257,6 +261,8 @@ export class ConnectionListener {
       if (!this.#places.take(socket)) return void socket.destroy();
       this.#trackSocket(socket);
       if (accepted === "tls" && shakeHands) shakeHands(socket);
+      else if (isPrivate)
+        admitOwnUser(socket, this.#clock, () => this.#detectProtocol(socket, shakeHands));
       else this.#detectProtocol(socket, shakeHands);
     };
   }

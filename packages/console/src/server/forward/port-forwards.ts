@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { isFromOwnUser } from "@sagong/base/real";
 import { ObjectError, openPodPorts, podPort, type PodPorts } from "@sagong/client/objects";
 import type { ObjectLocation } from "../../protocol/objects.js";
 import type { OfferedPort, PortSelection } from "../../protocol/ports.js";
@@ -100,6 +101,7 @@ class PortForward {
     this.#connections.add(connection);
     connection.once("close", () => this.#connections.delete(connection));
     try {
+      if (!(await isFromOwnUser(socket))) return void connection.destroy();
       const { ports, port } = await this.#refreshTarget();
       await ports.forward(connection, port);
     } catch {

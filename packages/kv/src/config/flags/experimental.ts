@@ -43,7 +43,7 @@ export const EXPERIMENTAL: FlagGroup<
     "experimental-guarded-prefix": {
       kind: OPTIONAL_TEXT,
       default: "",
-      help: "Keys with this prefix need a client certificate of --trusted-ca-file.",
+      help: "Keys with this prefix need a client certificate of --trusted-ca-file. Plain loopback URLs then serve only this user and root.",
     },
   },
   read: (flags) => ({

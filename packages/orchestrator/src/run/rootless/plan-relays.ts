@@ -31,7 +31,10 @@ export function componentRelays(layout: ClusterLayout): readonly DesiredRelay[] 
   const { http, https } = ingressPorts;
   const ports = [...needed, dnsMetricsPort, ...new Set([http, browserPortOf(http), https])];
   return [
-    ...ports.map((port) => inboundRelay("TCP", port, forPods.has(port) ? address : HOST)),
+    ...ports.map((port) => ({
+      ...inboundRelay("TCP", port, forPods.has(port) ? address : HOST),
+      isPrivate: layout.members.some(({ clientPort }) => clientPort === port),
+    })),
     inboundRelay("UDP", dnsPort, address),
   ];
 }

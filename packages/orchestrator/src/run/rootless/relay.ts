@@ -1,6 +1,8 @@
 /** Forwards one TCP or UDP port from one network namespace to another. */
 import type { Socket as DatagramSocket, RemoteInfo } from "node:dgram";
 import type { AddressInfo, Socket } from "node:net";
+import { realClock } from "@sagong/base/real";
+import { admitOwnUser } from "@sagong/rpc";
 import type { SocketAddress, Sockets } from "./sockets.js";
 
 export interface RelayRoute {
@@ -8,6 +10,11 @@ export interface RelayRoute {
   /** The address at which clients connect. Port 0: any free port. */
   readonly from: SocketAddress;
   readonly to: SocketAddress;
+  /**
+   * Whether only this process's user and root may connect without TLS. The server cannot check this
+   * itself, because it sees only the relay's socket.
+   */
+  readonly isPrivate?: boolean | undefined;
 }
 
 export interface RelaySides {
@@ -42,7 +49,7 @@ export function openRelay(
 }
 
 async function relayConnections(
-  { from, to }: RelayRoute,
+  { from, to, isPrivate }: RelayRoute,
   sides: RelaySides,
   onFailure: OnFailure,
 ): Promise<Relay> {
@@ -54,7 +61,6 @@ async function relayConnections(
     open.add(socket.once("close", () => open.delete(socket)));
   };
   const forward = async (client: Socket): Promise<void> => {
-    adopt(client);
     const server = await sides.server.connect(to);
     adopt(server);
     if (client.destroyed) server.destroy();
@@ -69,10 +75,15 @@ async function relayConnections(
   };
   listener.on("error", onFailure);
   listener.on("connection", (client) => {
-    forward(client).catch((error: unknown) => {
-      onFailure(error);
-      client.destroy();
-    });
+    adopt(client);
+    const begin = (): void => {
+      forward(client).catch((error: unknown) => {
+        onFailure(error);
+        client.destroy();
+      });
+    };
+    if (isPrivate) admitOwnUser(client, realClock(), begin);
+    else begin();
   });
   return {
     port: (listener.address() as AddressInfo).port, // A TCP server has such an address.
