@@ -29,6 +29,7 @@ import { versionText } from "./commands/version.js";
 import { onceQuiet } from "./daemon/once-quiet.js";
 import type { Runnable } from "./daemon/run-together.js";
 import { styleHelp } from "./display/style-help.js";
+import { hideCredentials } from "./hide-credentials.js";
 import { nodeCommand } from "./node-command.js";
 
 // Stores, API servers and webhooks may also be distant, and slow to connect to.
@@ -41,6 +42,9 @@ const isSupervised = process.env["SAGONG_SUPERVISED"] !== undefined;
 const words = process.argv.slice(2);
 const [own = [], ...beside] = isSupervised ? splitComponents(words) : [words];
 const [name = "", ...args] = moveCommandToFront(own);
+// Every user of the machine can read a command line, for as long as the command runs.
+const title = hideCredentials(process.argv);
+if (title !== undefined) process.title = title;
 const stop = new AbortController();
 // SIGHUP means that the terminal was closed. Pod processes do not receive it, because they have
 // process groups of their own.

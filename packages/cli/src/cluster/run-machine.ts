@@ -1,7 +1,7 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
 import { hostname } from "node:os";
 import { isDeepStrictEqual } from "node:util";
-import type { Io } from "@sagong/base/terminal";
+import { type Io, RESTART_VARIABLE } from "@sagong/base/terminal";
 import { requireWireguard } from "@sagong/node";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
@@ -77,8 +77,9 @@ export async function runMachine(
       summaryOf(
         layout,
         seconds,
-        given.skipTokenPrint
-          ? ""
+        // Other users may read the journal of a service.
+        given.skipTokenPrint || RESTART_VARIABLE in io.env
+          ? "To add a machine, type `sagong token create --control-plane --print-join-command`.\n\n"
           : formatJoinAdvice(await joinCommands(layout, { clock, signal: io.signal })),
       );
     const start = (_: ClusterLayout, around: ClusterDependencies): Promise<RunningCluster> =>

@@ -11,7 +11,7 @@ import {
 } from "@sagong/base/terminal";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
-import { installService, isMachineFolder } from "@sagong/orchestrator/service";
+import { installService, isMachineFolder, SECRET_FLAGS } from "@sagong/orchestrator/service";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
 import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.js";
@@ -114,9 +114,11 @@ function declareFlags(io: Io): Program {
       "address of the API server; required only for the first time",
       parseJoinEndpoint,
     )
-    .option(
-      "--token <token>",
-      "bootstrap token, such as abcdef.0123456789abcdef; required only for the first time",
+    .addOption(
+      new Option(
+        "--token <token>",
+        `bootstrap token, such as abcdef.0123456789abcdef; required only for the first time; also read from $${SECRET_FLAGS["--token"]}`,
+      ).env(SECRET_FLAGS["--token"]),
     )
     .addOption(
       new Option(

@@ -62,6 +62,21 @@ it("installService() writes a unit that runs the same command, and starts it", a
   await expect(again).rejects.toThrow("it exists already");
 });
 
+it("installService() keeps credentials out of the unit, in a private file", async () => {
+  const words = ["join", "a:6443", "--token", "abc.secret", '--backup-command=KEY="secret" up $X'];
+  const env = { HTTPS_PROXY: "http://me:secret@proxy" };
+  await installService({ words, dataDir: "/srv/a" }, { program: PROGRAM, env }, systemd);
+  const unit = readFileSync(join(dir, "sagong.service"), "utf8");
+  expect(unit).toContain(`EnvironmentFile=-${dir}/sagong.env\n`);
+  expect(unit).not.toContain("secret");
+  expect(statSync(join(dir, "sagong.env")).mode & 0o777).toBe(0o600);
+  expect(readFileSync(join(dir, "sagong.env"), "utf8"))
+    .toBe(String.raw`HTTPS_PROXY="http://me:secret@proxy"
+SAGONG_JOIN_TOKEN="abc.secret"
+SAGONG_BACKUP_COMMAND="KEY=\"secret\" up \$X"
+`);
+});
+
 it("formatUnit() keeps credential and CA variables, and makes the unit wait for its folders", () => {
   const env = {
     HOME: "/root",

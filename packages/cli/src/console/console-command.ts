@@ -1,8 +1,7 @@
 /** `sagong console`: serves the web console on this machine, and opens it in the browser. */
-import { spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import { hasCode } from "@sagong/base";
-import { IS_MACOS, IS_WINDOWS, realClock } from "@sagong/base/real";
+import { realClock } from "@sagong/base/real";
 import { aborted, type Command, EXIT_OK, type Io } from "@sagong/base/terminal";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import {
@@ -17,6 +16,7 @@ import { option } from "../session/kubectl-flags.js";
 import { objectCommand } from "../session/session.js";
 import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
 import { FIRST_CODE } from "./on-demand-console.js";
+import { openBrowser } from "./open-browser.js";
 
 interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | "context"> {
   readonly port?: number;
@@ -89,7 +89,7 @@ async function serveConsole(
   try {
     const address = console.newAddress();
     io.out(`${address}\n`);
-    if (open) openBrowser(address, io);
+    if (open) await openBrowser(address, { env: io.env, signal });
     if (io.terminal) {
       io.err(
         "This address signs in one browser, within ten minutes. Enter: a new one. Ctrl-C: stop.\n",
@@ -112,22 +112,4 @@ async function printAddressOnEnter(
   } catch (error) {
     if (!signal.aborted) throw error; // Otherwise the program has closed its input because it ends.
   }
-}
-
-/**
- * Opens an address in the user's browser, using the desktop's own URL opener. Does nothing on
- * machines without a display.
- */
-function openBrowser(address: string, { env }: Pick<Io, "env">): void {
-  const [program, ...args] = urlOpener(env);
-  if (program === undefined) return;
-  const child = spawn(program, [...args, address], { detached: true, stdio: "ignore" });
-  child.on("error", () => {}); // Without this program, the user opens the printed address.
-  child.unref();
-}
-
-function urlOpener(env: Io["env"]): readonly string[] {
-  if (IS_MACOS) return ["open"];
-  if (IS_WINDOWS) return ["rundll32", "url.dll,FileProtocolHandler"];
-  return env["DISPLAY"] || env["WAYLAND_DISPLAY"] ? ["xdg-open"] : [];
 }

@@ -1,7 +1,8 @@
 /** Flags for automatic backups of a control-plane machine. Later starts keep these settings. */
 import { resolve } from "node:path";
 import type { BackupSchedule } from "@sagong/orchestrator/parts";
-import { type Command as Program, InvalidArgumentError } from "commander";
+import { SECRET_FLAGS } from "@sagong/orchestrator/service";
+import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { parseDurationFlag, parseWholeNumber } from "../command-line.js";
 
 export interface BackupFlags {
@@ -24,9 +25,11 @@ export function addBackupFlags(program: Program): Program {
       "back up the control plane to this folder from time to time",
       (path) => resolve(path),
     )
-    .option(
-      "--backup-command <line>",
-      "shell command that gets each backup on standard input, and its path as $SAGONG_BACKUP",
+    .addOption(
+      new Option(
+        "--backup-command <line>",
+        `shell command that gets each backup on standard input, and its path as $SAGONG_BACKUP; also read from $${SECRET_FLAGS["--backup-command"]}`,
+      ).env(SECRET_FLAGS["--backup-command"]),
     )
     .option(
       "--backup-every <duration>",

@@ -70,7 +70,7 @@ async function* readFrom(path: string): AsyncGenerator<Uint8Array, void, undefin
 async function saveTo(path: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
   const half = `${path}.part`;
   try {
-    await pipeline(archive, createWriteStream(half));
+    await pipeline(archive, createWriteStream(half, { mode: 0o600 }));
     await rename(half, path);
   } finally {
     await rm(half, { force: true });

@@ -1,6 +1,15 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { IS_WINDOWS } from "@sagong/base/real";
 import { fileURLToPath } from "node:url";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -93,6 +102,7 @@ describe("sagong import", () => {
       out: `${out}/web.yaml\n${out}/db.yaml\n`,
     });
     expect(readdirSync(out)).toEqual(["db.yaml", "web.yaml"]);
+    expect(statSync(join(out, "db.yaml")).mode & 0o777).toBe(IS_WINDOWS ? 0o666 : 0o600);
     expect(readFileSync(join(out, "web.yaml"), "utf8")).toMatch(
       /\n# services\.web\.pids_limit: .*\napiVersion: apps\/v1\n[\s\S]* image: nginx:2\n/,
     );

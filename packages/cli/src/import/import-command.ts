@@ -1,5 +1,5 @@
 /** `sagong import`: converts compose files and Marathon apps to Kubernetes manifests. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import {
   buildAll,
@@ -10,7 +10,7 @@ import {
   remarkLine,
   STDIN,
 } from "@sagong/apps/project";
-import { readStream } from "@sagong/base/real";
+import { readStream, replaceFile } from "@sagong/base/real";
 import { EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
@@ -111,7 +111,7 @@ function writeFolder(folder: string, files: readonly ManifestFile[], io: Io): vo
   for (const file of files) {
     if (file.objects.length === 0) continue;
     const path = join(folder, `${file.name}.yaml`);
-    writeFileSync(path, manifestText(file));
+    replaceFile(path, manifestText(file), 0o600); // Any field may contain a value of `.env`.
     io.out(`${path}\n`);
   }
 }

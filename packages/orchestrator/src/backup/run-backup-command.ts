@@ -24,9 +24,11 @@ export async function runBackupCommand(
 ): Promise<void> {
   const file = await open(path, "r");
   try {
-    const child = spawn("sh", withPipefail(["sh", "-c", command]).slice(1), {
+    // The command may contain credentials, so it is neither an argument nor a part of an error.
+    const script = withPipefail(["sh", "-c", command]).at(-1);
+    const child = spawn("sh", ["-c", 'eval "$SAGONG_SCRIPT"'], {
       stdio: [file.fd, "ignore", "pipe"],
-      env: { ...env, SAGONG_BACKUP: path },
+      env: { ...env, SAGONG_BACKUP: path, SAGONG_SCRIPT: script },
       detached: true, // Creates a process group.
     });
     let output = "";
@@ -48,7 +50,7 @@ export async function runBackupCommand(
     try {
       const [code, killedBy] = await once(child, "close");
       if (code === 0) return;
-      const what = `\`${command}\` ${reason ?? `ended with ${code ?? killedBy}`}`;
+      const what = `--backup-command ${reason ?? `ended with ${code ?? killedBy}`}`;
       throw new Error(output === "" ? what : `${what}: ${output.trim()}`);
     } finally {
       limit.cancel();

@@ -93,7 +93,7 @@ it("startBackups() passes each backup to a command, and reports its stderr", asy
   );
   await waitUntil(() => expect(said).toHaveLength(1));
   expect(readFileSync(join(dir, "copy"), "utf8")).toBe("a backupa backup");
-  expect(said[0]).toMatch(/^The backup failed; .* exit 3` ended with 3: no such bucket$/);
+  expect(said[0]).toMatch(/^The backup failed; .* --backup-command ended with 3: no such bucket$/);
 });
 
 it("startBackups() kills the command and its children when the machine stops", async () => {

@@ -1,5 +1,5 @@
 /** Reads and writes `cluster.json`, the record of a cluster in its data folder. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isRecord } from "@sagong/base";
 import { renamePathSync } from "@sagong/base/real";
@@ -38,7 +38,10 @@ export function writeRecord(dataDir: string, record: ClusterRecord): void {
   // The name has the same prefix as the lock's temporary files, because a new cluster's folder may
   // contain such files.
   const temporary = join(dataDir, "lock.record");
-  writeFileSync(temporary, `${JSON.stringify(record)}\n`);
+  rmSync(temporary, { force: true });
+  // The command that uploads backups may contain credentials.
+  const mode = record.machine?.backups?.command === undefined ? 0o666 : 0o600;
+  writeFileSync(temporary, `${JSON.stringify(record)}\n`, { mode });
   renamePathSync(temporary, path);
 }
 

@@ -9,3 +9,4 @@ export {
 } from "./install-service.js";
 export { dataDirOf, formatUnit, SERVICE } from "./systemd-unit.js";
 export { upgradeService } from "./upgrade-service.js";
+export { SECRET_FLAGS } from "./systemd-unit.js";

@@ -2,12 +2,20 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
+import { replaceFileDurably } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { runTool } from "@sagong/network/nftables";
 import { readMachineRecord } from "../layout/cluster-record.js";
 import { ClusterError } from "../layout/options.js";
 import { CONTINUE_SERVICE_ALONE } from "./continue-service.js";
-import { dataDirOf, SERVICE, STOP_SECONDS, formatUnit } from "./systemd-unit.js";
+import {
+  dataDirOf,
+  formatUnit,
+  SECRETS_FILE,
+  SERVICE,
+  splitSecrets,
+  STOP_SECONDS,
+} from "./systemd-unit.js";
 
 export interface ServiceOptions {
   /** Words after `sagong`. */
@@ -61,9 +69,11 @@ export async function installService(
   await run("systemctl", ["--version"]).catch((cause: unknown) => {
     throw new ClusterError("Cannot use --service: expected a machine with systemd", { cause });
   });
-  const command = [...program, ...words.filter((word) => word !== "--service")];
-  const unit = formatUnit({ command, workingDir: resolve("."), dataDir, env });
-  // The command may contain a token. The mode protects only the file: systemd shows the command to all users.
+  const { words: open, secrets } = splitSecrets(words, env);
+  const command = [...program, ...open.filter((word) => word !== "--service")];
+  const secretsFile = secrets === "" ? undefined : join(unitDir, SECRETS_FILE);
+  const unit = formatUnit({ command, workingDir: resolve("."), dataDir, env, secretsFile });
+  if (secretsFile) await replaceFileDurably(secretsFile, (file) => file.writeFile(secrets));
   writeFileSync(path, unit, { mode: 0o600, flag: "wx" });
   try {
     await run("systemctl", ["daemon-reload"]);
@@ -71,7 +81,7 @@ export async function installService(
   } catch (cause) {
     // Without this, the next attempt would be refused because the unit exists.
     await run("systemctl", ["disable", "--now", SERVICE]).catch(() => {}); // Fails if it is not enabled.
-    rmSync(path);
+    removeUnit(unitDir);
     throw new ClusterError(`Cannot start ${SERVICE}: ${errorText(cause)}`, { cause });
   }
   return `
@@ -101,8 +111,13 @@ export async function removeService({
   run = runWithLongTimeout,
 }: ServiceDependencies = {}): Promise<void> {
   await run("systemctl", ["disable", "--now", SERVICE]);
-  rmSync(join(unitDir, SERVICE));
+  removeUnit(unitDir);
   await run("systemctl", ["daemon-reload"]);
+}
+
+function removeUnit(unitDir: string): void {
+  rmSync(join(unitDir, SECRETS_FILE), { force: true });
+  rmSync(join(unitDir, SERVICE));
 }
 
 export function runWithLongTimeout(program: string, args: readonly string[]): Promise<string> {

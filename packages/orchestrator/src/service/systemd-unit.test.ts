@@ -27,6 +27,11 @@ it("upgradeUnit() replaces only the given flags", () => {
   );
 });
 
+it("upgradeUnit() removes the token of a machine that has joined", () => {
+  const unit = unitWith("--token", "abc.def", "--token-file=/a");
+  expect(upgradeUnit(unit, SCRIPT, {})).toBe(unitWith("--token-file=/a"));
+});
+
 it("upgradeUnit() refuses the unit of another installation", () => {
   expect(() => upgradeUnit(unitWith(), "/usr/bin/sagong", {})).toThrow("expected /usr/bin/sagong");
 });

@@ -15,6 +15,8 @@ export interface UnitOptions {
   /** Absolute path of the machine's data folder. */
   readonly dataDir: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** Absolute path of the file from `splitSecrets()`, if there is one. */
+  readonly secretsFile?: string | undefined;
 }
 
 /** Variables of the shell that the service needs, too. */
@@ -27,7 +29,21 @@ const KEPT_VARIABLES = [
   "SSL_CERT_FILE",
   "SSL_CERT_DIR",
   "NODE_EXTRA_CA_CERTS",
-  ...["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].flatMap((name) => [name, name.toLowerCase()]),
+  "NO_PROXY",
+  "no_proxy",
+];
+
+/** systemd shows a unit's command and variables to all users, but not the content of this file. */
+export const SECRETS_FILE = "sagong.env";
+/** Flags that may contain credentials, with the variables that replace them. */
+export const SECRET_FLAGS = {
+  "--token": "SAGONG_JOIN_TOKEN",
+  "--backup-command": "SAGONG_BACKUP_COMMAND",
+} as const;
+/** The URL of a proxy may contain a password. */
+const SECRET_VARIABLES = [
+  ...["HTTP_PROXY", "HTTPS_PROXY"].flatMap((name) => [name, name.toLowerCase()]),
+  ...Object.values(SECRET_FLAGS),
 ];
 
 /** Field with the data folder, for `sagong uninstall`. systemd ignores fields that begin with X-. */
@@ -51,11 +67,18 @@ const LAUNCHER = "/usr/bin/env ";
  * With version 2 of control groups, the groups of pods are beside the unit. Earlier versions made
  * them inside it, and systemd needs `DelegateSubgroup` to start a process next to those.
  */
-export function formatUnit({ command, workingDir, dataDir, env }: UnitOptions): string {
+export function formatUnit({
+  command,
+  workingDir,
+  dataDir,
+  env,
+  secretsFile,
+}: UnitOptions): string {
   const variables = KEPT_VARIABLES.flatMap((name) => {
     const value = env[name];
     return value === undefined ? [] : [`Environment=${quoteWord(`${name}=${value}`)}\n`];
   });
+  if (secretsFile) variables.push(`EnvironmentFile=-${escapeSpecifiers(secretsFile)}\n`);
   // Without its disk, the machine would start with an empty folder.
   const paths = [
     dataDir,
@@ -92,6 +115,28 @@ WantedBy=multi-user.target
 `;
 }
 
+/** Returns the words without credentials, and the text of `SECRETS_FILE`, which may be empty. */
+export function splitSecrets(
+  words: readonly string[],
+  env: UnitOptions["env"],
+): { readonly words: readonly string[]; readonly secrets: string } {
+  const variables = new Map(Object.entries(SECRET_FLAGS));
+  const values = { ...env };
+  const open: string[] = [];
+  for (let at = 0; at < words.length; at++) {
+    const word = words[at] ?? "";
+    const [flag = "", value] = word.split(/=(.*)/s);
+    const variable = variables.get(flag);
+    if (variable === undefined) open.push(word);
+    else values[variable] = value ?? words[++at];
+  }
+  const lines = SECRET_VARIABLES.flatMap((name) => {
+    const value = values[name]?.replaceAll(/["$\\`]/g, String.raw`\$&`);
+    return value === undefined ? [] : [`${name}="${value}"\n`];
+  });
+  return { words: open, secrets: lines.join("") };
+}
+
 /**
  * Adds today's fields to a unit of any version, and sets the given flags. The administrator's edits
  * stay. Throws if the unit does not run `script`: another program may not know the flags.
@@ -112,7 +157,8 @@ export function upgradeUnit(unit: string, script: string, protection: Protection
 }
 
 function setFlags(command: string, protection: Protection): string {
-  let text = command;
+  // A machine that has joined needs no token.
+  let text = command.replaceAll(/ "?--token(=|"? +)\S*/g, "");
   for (const name of ["firewall", "encrypt"] as const) {
     if (protection[name] === undefined) continue;
     text = text.replaceAll(new RegExp(` "?--(no-)?${name}"?(?!\\S)`, "g"), "");
