@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { chmodSync, readlinkSync, statSync } from "node:fs";
+import { chmodSync, readFileSync, readlinkSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import {
@@ -21,6 +21,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { PODS_GROUP } from "../src/agent/folder-access.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 
@@ -149,6 +150,21 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
       ];
       await expect(promisify(execFile)("setpriv", as)).rejects.toThrow("Permission denied");
     }
+  });
+
+  it("is restarted if an older agent started it without the group of the node's folder", async () => {
+    const spec = { securityContext: { runAsUser: USER } };
+    await cluster.run("older", [{ name: "main", command: ["sleep", "1000"] }], spec);
+    const pod = await cluster.until("older", (one) => expect(one.status?.phase).toBe("Running"));
+    const id = statusOf(pod, "main").containerID?.replace("process://", "") ?? "";
+    const record = join(cluster.dataDir, "runtime/containers", id, "container.json");
+    await cluster.restart(async () =>
+      writeFileSync(record, readFileSync(record, "utf8").replace(`[${PODS_GROUP},`, "[")),
+    );
+    await cluster.until("older", (one) =>
+      expect(statusOf(one, "main")).toMatchObject({ restartCount: 1, ready: true }),
+    );
+    expect(statusOf(await cluster.get("holder"), "main").restartCount).toBe(0);
   });
 
   it("reads volumes by relative path if a parent folder is inaccessible, and gets an event", async () => {
