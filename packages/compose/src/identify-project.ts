@@ -8,6 +8,6 @@ export function identifyProject(choice: ImportOptions): ImportedProject {
   const remarks = new Remarks();
   const chosen = chooseFiles({ ...choice, remarks });
   const documents = chosen.paths.flatMap((path) => choice.files.documents(path));
-  const name = projectName({ ...chosen, documents, given: choice.projectName }, remarks);
+  const { name } = projectName({ ...chosen, documents, given: choice.projectName }, remarks);
   return { name, folder: chosen.folder, files: chosen.paths };
 }

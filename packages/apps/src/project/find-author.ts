@@ -8,14 +8,7 @@ export async function findAuthor(
   folder: string,
   io: Io,
 ): Promise<Pick<ReleaseSummary, "author" | "commit">> {
-  const git = (...args: readonly string[]): Promise<string> =>
-    runForOutput([["git", "-C", folder, ...args]], "git", io).then(
-      (text) => text.trim(),
-      (error: unknown) => {
-        if (error instanceof CommandError) return ""; // There is no git, repository or setting.
-        throw error;
-      },
-    );
+  const git = (...args: readonly string[]): Promise<string> => askGit(folder, args, io);
   const [email, commit, changes] = await Promise.all([
     git("config", "user.email"),
     git("rev-parse", "--short=12", "HEAD"),
@@ -26,4 +19,14 @@ export async function findAuthor(
     author: email || `${user}@${hostname()}`,
     commit: commit === "" ? undefined : `${commit}${changes === "" ? "" : "+changes"}`,
   };
+}
+
+/** Resolves with an empty text if there is no git, repository or setting. */
+export async function askGit(folder: string, args: readonly string[], io: Io): Promise<string> {
+  try {
+    return (await runForOutput([["git", "-C", folder, ...args]], "git", io)).trim();
+  } catch (error) {
+    if (error instanceof CommandError) return "";
+    throw error;
+  }
 }

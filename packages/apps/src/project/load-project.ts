@@ -39,6 +39,8 @@ interface ProjectContent {
   /** Files and folders that describe the app. */
   readonly sources: readonly string[];
   readonly isChart?: boolean;
+  /** Whether the user has chosen the project's name. Otherwise it is that of the folder. */
+  readonly isNamed?: boolean | undefined;
   /** The value of `x-isolated`. */
   readonly isIsolated?: boolean | undefined;
 }
@@ -75,6 +77,7 @@ export async function loadProject(choice: ProjectSelection, io: Io): Promise<Dev
   // A compose project has its own name and folder.
   return {
     name: choice.projectName ?? basename(folder),
+    isNamed: choice.projectName !== undefined,
     folder,
     ...(await loadContent(choice, io)),
   };
@@ -210,6 +213,7 @@ function loadComposeProject(
     workloads,
     warnings: remarks.filter(({ isLoss, isBuild }) => isLoss || (production && !isBuild)),
     sources: [...sources],
+    isNamed: model?.isNamed,
     isIsolated: model?.isIsolated,
   };
 }

@@ -41,6 +41,7 @@ export const deployCommand: Command = async (args, io) => {
       "--pull",
       "ask the registries again for the digests of tags, and release this machine's builds",
     )
+    .option("--adopt", "continue the releases that another repository or folder has made")
     .option(
       "--archive <path>",
       "release archive for servers, or its folder (default: this program)",

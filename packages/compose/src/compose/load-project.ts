@@ -22,6 +22,8 @@ export interface ComposeInput extends FileSelection {
 
 export interface ComposeProject {
   readonly name: string;
+  /** False if the project has its name from its folder. */
+  readonly isNamed: boolean;
   /** Folder of the first file. */
   readonly folder: string;
   /** The files that were merged. */
@@ -52,7 +54,10 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
   const { paths, folder } = chosen;
   const merger = new FileMerger(files, remarks);
   const documents = paths.flatMap((path) => merger.documentsOf(path));
-  const name = projectName({ ...chosen, documents, given: input.projectName }, remarks);
+  const { name, isNamed } = projectName(
+    { ...chosen, documents, given: input.projectName },
+    remarks,
+  );
   const variables: Variables = { ...chosen.variables, COMPOSE_PROJECT_NAME: name };
   const tree = merger.mergeFiles(paths, { folder, variables, above: [] });
   const all = asMap(tree["services"]);
@@ -63,6 +68,7 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
   const around = { files, remarks, variables, substitutions, active };
   const project: ComposeProject = {
     name,
+    isNamed,
     folder,
     files: paths,
     variables,

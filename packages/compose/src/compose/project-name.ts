@@ -14,7 +14,10 @@ interface NameSources extends ChosenFiles {
 }
 
 /** Tries the command line, `COMPOSE_PROJECT_NAME`, the last `name` in the files, and the folder. */
-export function projectName(sources: NameSources, remarks: Remarks): string {
+export function projectName(
+  sources: NameSources,
+  remarks: Remarks,
+): { readonly name: string; readonly isNamed: boolean } {
   const { given, variables, documents, folder } = sources;
   const chosen = given || variables["COMPOSE_PROJECT_NAME"];
   const written = documents
@@ -31,7 +34,7 @@ export function projectName(sources: NameSources, remarks: Remarks): string {
   } else if (written !== undefined && normalize(wanted) === "") {
     remarks.addWarning("name", `is empty, which Compose refuses: the project is named ${name}`);
   }
-  return name;
+  return { name, isNamed: normalize(wanted) !== "" };
 }
 
 /** The default name of a project: `My Shop` becomes `myshop`, and `my_shop` is kept. */

@@ -17,6 +17,7 @@ import { checkTarget, type Target } from "../servers/open-target.js";
 import { describeFirstRestores, planFirstRestores, restoreFirst } from "./restore-first.js";
 import { planAcme } from "./acme-plan.js";
 import { checkEnvironment } from "./check-environment.js";
+import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.js";
 import { checkUnsetVariables } from "./check-unset-variables.js";
 import { webhookWarnings } from "./check-webhook.js";
 import {
@@ -42,6 +43,8 @@ import { withSentImages } from "./with-sent-images.js";
 
 export interface DeployFlags extends ReleaseFlags, AcmeFlags {
   readonly pull?: boolean;
+  /** Whether this folder takes over the releases of another repository or folder. */
+  readonly adopt?: boolean;
   readonly archive?: string;
   readonly serverNode?: string;
   readonly upgradeServers?: boolean;
@@ -179,9 +182,10 @@ async function draftRelease(
   const { session, servers } = target;
   const { project: draft, flags } = deployment;
   const { io, clock } = context;
-  const [releases, origin] = await Promise.all([
+  const [releases, author, origin] = await Promise.all([
     listReleases(session),
     findAuthor(draft.folder, io),
+    findOrigin(draft.folder, io),
   ]);
   const [current, number] = [currentRelease(releases), nextNumber(releases)];
   const owner = (current ?? releases.at(-1))?.project ?? draft.name;
@@ -189,6 +193,8 @@ async function draftRelease(
     throw new CommandError(
       `namespace ${session.namespace} holds the project ${owner}, not ${draft.name}: choose another namespace with -n, or add --project-name ${owner}`,
     );
+  if (releases.length === 0 && servers.length === 0) checkFirstTarget(flags, session);
+  if (!flags.adopt) await checkOrigin(releases, { origin, project: draft }, session);
   const { images, remarks } = await findImages(target, deployment, current?.content, context);
   const volumes = planVolumes(draft.workloads, images, current?.content);
   const loaded =
@@ -215,7 +221,7 @@ async function draftRelease(
     number,
     project: project.name,
     state: "pending",
-    ...origin,
+    ...author,
     startedAt: new Date(clock.wallMs()).toISOString(),
     previous: current?.number,
     content: {
@@ -223,6 +229,7 @@ async function draftRelease(
       images,
       versions: configVersions(objects, number, current?.content),
       services,
+      origin,
       hasSecretVariables: true,
       notes: projectRemarks.filter(({ isLoss }) => !isLoss).map(({ text }) => text),
     },

@@ -25,6 +25,18 @@ export interface ReleaseContent {
   readonly hasSecretVariables?: boolean;
   /** The notes on the project. The next plan does not repeat them. */
   readonly notes?: readonly string[];
+  /** Missing in releases of older versions. */
+  readonly origin?: ProjectOrigin;
+}
+
+/** Recognizes the checkouts of one project. Git's marks end with the project's path in the repository. */
+export interface ProjectOrigin {
+  /** Addresses such as `github.com/ann/shop`. */
+  readonly remotes: readonly string[];
+  /** The repository's first commits. */
+  readonly roots: readonly string[];
+  /** The host name and the path. */
+  readonly folder: string;
 }
 
 export interface ReleasedImage {
