@@ -11,11 +11,12 @@ import {
   SERVICES,
 } from "@sagong/api";
 import { NOTIFY_SECRET, RELEASED_BY, WAIT_FOR } from "@sagong/api/extensions";
-import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { VirtualClock } from "@sagong/base";
 import { explainFailedReleases, readReleases } from "@sagong/insight/status";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { ensureNamespace } from "../../project/ensure-namespace.js";
+import { podTemplateOf, withPodTemplate } from "../../project/object-kinds.js";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
 import { releaseObjects, type TestOffer, type TestWish } from "../../testing/release-objects.js";
 import { testObject, testWorkload } from "../../testing/released-app.js";
@@ -403,4 +404,28 @@ it("keeps the webhook of a failed first release, until a release has none", asyn
   expect(await find()).toBeDefined();
   expect((await run(shop())).outcome).toBe("released");
   expect(await find()).toBeUndefined();
+});
+
+it.each([
+  ["ReadWriteOnce", {}, "Recreate"],
+  ["ReadWriteMany", {}, "RollingUpdate"],
+  ["ReadWriteOnce", { replicas: 2 }, "RollingUpdate"],
+  ["ReadWriteOnce", { strategy: { type: "RollingUpdate" } }, "RollingUpdate"],
+])("a Deployment that gets a %s claim and has %j uses %s", async (mode, settings, type) => {
+  const { namespace, run } = newProject();
+  const resources = { requests: { storage: "1Gi" } };
+  const claim = { ...CLAIM, spec: { accessModes: [mode], resources } };
+  const plain = testWorkload("Deployment", "db", { image: "db:1" });
+  const writer = withPodTemplate(plain, {
+    ...podTemplateOf(plain),
+    spec: {
+      containers: [{ name: "db", image: "db:2", volumeMounts: [{ name: "d", mountPath: "/d" }] }],
+      volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }],
+    },
+  }) as Deployment; // The kind is unchanged.
+  const read = () => cluster.client.get(DEPLOYMENTS, { namespace, name: "db" });
+  await run([plain]);
+  const { uid } = (await read()).metadata;
+  await run([claim, { ...writer, spec: { ...writer.spec, ...settings } } as KubeObject]); // A Deployment.
+  expect(await read()).toMatchObject({ metadata: { uid }, spec: { strategy: { type } } });
 });

@@ -6,8 +6,10 @@
  *   replaces the pods, and old pods keep their old data until then.
  * - Pods do not wait for workloads of the release, because the command keeps the order. Otherwise a
  *   failed migration would block the replacement of an old pod.
+ * - A Deployment without a strategy ends its only pod first, if that writes to a volume.
  */
 import { createHash } from "node:crypto";
+import { posix } from "node:path";
 import type { KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import {
@@ -18,11 +20,20 @@ import {
   WAIT_FOR,
   waitForText,
 } from "@sagong/api/extensions";
-import type { Container, PodSpec, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type {
+  Container,
+  PersistentVolumeClaim,
+  PodSpec,
+  PodTemplateSpec,
+  Volume,
+} from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
+import { writtenPlaces } from "../../project/handover/written-places.js";
 import {
+  groupKind,
   isFoundation,
   isMigration,
   isWorkload,
@@ -57,7 +68,8 @@ export function renderRelease(
   const rendered = objects.flatMap((object): readonly Omit<RenderedObject, "id">[] => {
     const plain = { object, title: titleOf(object, release.content), waitsFor: [], isCopy: false };
     const template = podTemplateOf(object);
-    if (template) return [{ ...plain, ...renderPods(object, template, release) }];
+    if (template)
+      return [{ ...plain, ...renderPods(withOneWriter(object, objects), template, release) }];
     const version = versions[objectId(object)];
     if (version === undefined) return [plain];
     const metadata = { ...object.metadata, name: copyName(object.metadata.name ?? "", version) };
@@ -87,6 +99,21 @@ export function templateDigestOf(metadata: ObjectMeta | undefined): string | und
 }
 
 const copyName = (name: string, version: number): string => `${name}-r${version}`;
+
+/** By default, a Deployment starts its new pod beside the old one. NFS and some claims allow that. */
+function withOneWriter(object: KubeObject, objects: readonly KubeObject[]): KubeObject {
+  const { spec, metadata } = object as Deployment; // The kind is checked below.
+  if (groupKind(object) !== "Deployment.apps" || (spec?.replicas ?? 1) > 1) return object;
+  if (spec?.strategy?.type || spec?.strategy?.rollingUpdate) return object;
+  const shared = objects
+    .filter((one): one is PersistentVolumeClaim => one.kind === "PersistentVolumeClaim")
+    .filter((one) => one.metadata.namespace === metadata.namespace)
+    .filter((one) => one.spec?.accessModes?.includes("ReadWriteMany"))
+    .map((one) => `${posix.join("claim", metadata.namespace ?? "", one.metadata.name ?? "")}/`);
+  const isShared = (place: string) => ["nfs/", ...shared].some((one) => place.startsWith(one));
+  if (writtenPlaces(object).every(isShared)) return object;
+  return { ...object, spec: { ...spec, strategy: { type: "Recreate" } } } as KubeObject; // A Deployment.
+}
 
 function renderPods(
   object: KubeObject,
