@@ -1,5 +1,5 @@
 /** Runs `sagong dev`, from starting the cluster to stopping it. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, globSync, readdirSync } from "node:fs";
 import { EXIT_FAILURE, EXIT_OK, rewriteCommandHints } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { type CommandContext, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
@@ -34,8 +34,10 @@ import type { ForegroundOptions } from "./run-host.js";
 import { runTest } from "./run-test.js";
 
 export interface DevOptions extends ClusterOptions, ForegroundOptions {
-  /** Whether all data of the cluster is deleted first. */
+  /** Whether all data of the cluster is deleted first. Refused if other projects have data there. */
   readonly reset?: boolean | undefined;
+  /** Like `reset`, but also deletes the data of other projects. */
+  readonly resetAll?: boolean | undefined;
   /** Whether images are built even without a change. */
   readonly build?: boolean | undefined;
 }
@@ -50,7 +52,8 @@ export interface DetachedProject {
 export async function runProject(options: DevOptions, context: CommandContext): Promise<number> {
   const { dataDir, test, isDetached } = options;
   const project = await readServices(options, context);
-  if (options.reset) await deleteClusterData(dataDir, context);
+  if (options.reset && !options.resetAll) checkOnlyProject(project, dataDir);
+  if (options.reset || options.resetAll) await deleteClusterData(dataDir, context);
   const other = processOf(project, dataDir);
   if (isDetached || (other && test !== undefined)) {
     const detached = await startDetached(project, options, context);
@@ -155,6 +158,22 @@ function serviceBuilds(
 function processOf(project: DevProject, dataDir: string): ProjectProcess | undefined {
   const record = findProject(dataDir, project);
   return record && findProjectProcess({ dataDir, namespace: record.namespace });
+}
+
+/** Throws `CommandError` if a reset would delete the data of another project. */
+function checkOnlyProject(project: DevProject, dataDir: string): void {
+  const own = findProject(dataDir, project);
+  const others = listProjects(dataDir)
+    .filter(({ namespace }) => namespace !== own?.namespace)
+    .map(({ name }) => `the project ${name}`);
+  // A Compose project has no claims, so these come from `sagong deploy` or from kubectl.
+  const claims =
+    project.workloads.length > 0 ? globSync("node*/volumes/pvc-*", { cwd: dataDir }) : [];
+  if (claims.length > 0) others.push("claims that this project has not made");
+  if (others.length > 0)
+    throw new CommandError(
+      `--reset would also delete the data of ${others.join(", ")} in ${dataDir}. To empty only this project, run sagong dev down -v. To delete everything, use --reset-all`,
+    );
 }
 
 async function deleteClusterData(

@@ -23,6 +23,7 @@ interface Flags extends ContainerFlags, ProjectFlags {
   readonly test?: string;
   readonly build: boolean;
   readonly reset: boolean;
+  readonly resetAll?: boolean;
   readonly timeout: number;
   readonly serve?: string;
 }
@@ -70,6 +71,7 @@ export function createUpProgram(name: string, io: Io): Program {
       "has no effect: services that the file no longer has are always removed",
     )
     .option("--reset", "delete all data of the cluster first, and begin with an empty one", false)
+    .option("--reset-all", "like --reset, even if other projects have data in the cluster")
     .addOption(
       new Option(
         "--test <command>",

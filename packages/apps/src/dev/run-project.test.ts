@@ -1,0 +1,35 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { CommandContext } from "@sagong/orchestrator/parts";
+import { expect, it, onTestFinished } from "vitest";
+import { getOrCreateProject } from "../project/project-records.js";
+import { type DevOptions, runProject } from "./run-project.js";
+
+function newProject(settings: object = {}) {
+  const folder = mkdtempSync(join(tmpdir(), "sagong-run-project-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const services = { web: { image: "host", command: "true", ...settings } };
+  writeFileSync(join(folder, "compose.yaml"), JSON.stringify({ services }));
+  const dataDir = join(folder, ".sagong");
+  const request = { choice: { paths: [folder], profiles: [], dataDir }, services: [], deps: true };
+  // A command that is refused needs no other parts.
+  const context = { io: { env: {} }, progress: { say: () => {} } } as unknown as CommandContext;
+  const run = (options: Partial<DevOptions>) =>
+    runProject({ dataDir, request, ...options } as DevOptions, context);
+  return { dataDir, run };
+}
+
+it("runProject() refuses a reset of a cluster with another project", async () => {
+  const { dataDir, run } = newProject();
+  getOrCreateProject(dataDir, { name: "blog", folder: tmpdir() });
+  await expect(run({ reset: true })).rejects.toThrow(/the project blog .* --reset-all/);
+});
+
+it("runProject() refuses a reset of a cluster with a deployed app's claim", async () => {
+  const { dataDir, run } = newProject();
+  const claim = join(dataDir, "node/volumes/pvc-1");
+  mkdirSync(claim, { recursive: true });
+  await expect(run({ reset: true })).rejects.toThrow("claims that this project has not made");
+  expect(existsSync(claim)).toBe(true);
+});
