@@ -149,6 +149,9 @@ export class ProjectHost {
     const wait = { timeoutMs, isStrict, services, endsAtFailure: true };
     const signals = AbortSignal.any([signal, this.#options.io.signal, this.#closing.signal]);
     if ((await this.#app.wait({ ...wait, signal: signals })) > 0) return { isReady: false };
+    const taken = request.oneOff === undefined ? this.#app.describeTakenPorts(services) : [];
+    for (const sentence of taken) this.#progress.say(sentence);
+    if (taken.length > 0) return { isReady: false };
     const shortfall = live.findAppProblem();
     // The cause of a failing test should be printed before the test's output.
     if (shortfall === undefined) await this.#podCheck.reported;

@@ -58,6 +58,14 @@ it("PublishedPorts opens a port when a container runs, and can move it to anothe
   expect(said).toEqual([]);
 });
 
+it("PublishedPorts names a port that another program has", async () => {
+  const [other, ports] = [openPorts([]), openPorts([])];
+  const wish = { port: 80, number: await other.publish("other", { port: 80 }) };
+  await ports.setRequestedPorts(new Map([["web", [wish]]]));
+  expect(await ports.publish("web", wish)).not.toBe(wish.number);
+  expect(ports.takenPorts("web")).toEqual([wish.number]);
+});
+
 it("portAddresses() marks UDP and joins ranges", () => {
   const udp = { service: undefined };
   const range = [1, 2, 3, 4].map((at) => ({ port: 7000 + at, number: 7000 + at, udp }));

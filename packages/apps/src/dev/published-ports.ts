@@ -47,6 +47,8 @@ export class PublishedPorts {
   readonly #running = new Map<string, readonly Pod[]>();
   readonly #pods = new Map<string, Promise<PodPorts>>();
   readonly #sockets = new Set<Socket>();
+  /** The keys of the ports that another program has. */
+  readonly #taken = new Set<string>();
   readonly #said = new Set<string>();
 
   constructor(session: Pick<Session, "calls">, say: (sentence: string) => void) {
@@ -100,6 +102,14 @@ export class PublishedPorts {
     }
   }
 
+  /** The requested ports of an app that another program has, so that the app answers elsewhere. */
+  takenPorts(app: string): readonly number[] {
+    const wishes = this.#wishes.get(app) ?? [];
+    return wishes
+      .filter((one) => this.#taken.has(keyOf(app, one)))
+      .flatMap((one) => one.number ?? []);
+  }
+
   async close(): Promise<void> {
     this.#wishes.clear();
     await this.#closePorts([...this.#published]);
@@ -127,6 +137,7 @@ export class PublishedPorts {
 
   async #open(app: string, wish: PortRequest): Promise<Relay> {
     const { port, number: wanted } = wish;
+    this.#taken.delete(keyOf(app, wish));
     try {
       return await this.#listen(app, wish, wanted);
     } catch (error) {
@@ -140,6 +151,7 @@ export class PublishedPorts {
         // The substitute may be free for TCP only, or another port has just taken it.
         this.#listen(app, wish, undefined),
       );
+      if (hasCode(error, "EADDRINUSE")) this.#taken.add(keyOf(app, wish));
       const why = hasCode(error, "EACCES") ? "needs root" : "is in use by another program";
       this.#print(`${app}: port ${wanted} ${why}; it answers at port ${relay.port} instead`);
       return relay;

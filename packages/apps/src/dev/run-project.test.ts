@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CommandContext } from "@sagong/orchestrator/parts";
@@ -33,3 +35,16 @@ it("runProject() refuses a reset of a cluster with a deployed app's claim", asyn
   await expect(run({ reset: true })).rejects.toThrow("claims that this project has not made");
   expect(existsSync(claim)).toBe(true);
 });
+
+it.each([{ test: "true" }, { isDetached: true }])(
+  "runProject() with %j fails first if another program has a published port",
+  async (options) => {
+    const other = createServer((socket) => socket.destroy());
+    onTestFinished(() => void other.close());
+    await once(other.listen(0, "127.0.0.1"), "listening");
+    const { port } = other.address() as AddressInfo; // A TCP server has such an address.
+    const { dataDir, run } = newProject({ ports: [`${port}:80`] });
+    await expect(run(options)).rejects.toThrow(`web: port ${port} is in use by another program`);
+    expect(existsSync(dataDir)).toBe(false);
+  },
+);

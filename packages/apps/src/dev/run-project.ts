@@ -13,8 +13,10 @@ import {
   readProject,
 } from "../project/project-records.js";
 import { remarkLine } from "../project/remark-line.js";
+import { checkFreePorts } from "./check-free-ports.js";
 import { loadServices } from "./chosen-services.js";
 import { removeClusterInContainer } from "./dev-in-container.js";
+import { requestedPorts } from "./port-wishes.js";
 import type { UpResponse, UpRequest } from "./project-host.js";
 import {
   requestFromProjectProcess,
@@ -54,6 +56,9 @@ export async function runProject(options: DevOptions, context: CommandContext): 
   const project = await readServices(options, context);
   if (options.reset && !options.resetAll) checkOnlyProject(project, dataDir);
   if (options.reset || options.resetAll) await deleteClusterData(dataDir, context);
+  // The ports of a project that runs already are checked by its process.
+  if ((isDetached || test !== undefined) && findProject(dataDir, project)?.runs === undefined)
+    await checkFreePorts(requestedPorts(project));
   const other = processOf(project, dataDir);
   if (isDetached || (other && test !== undefined)) {
     const detached = await startDetached(project, options, context);

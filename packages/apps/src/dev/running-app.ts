@@ -22,6 +22,7 @@ import {
 import { LogFollower, type Session } from "@sagong/client/session";
 import type { App } from "../project/project-apps.js";
 import type { AppLog } from "./app-log.js";
+import { takenPortText } from "./check-free-ports.js";
 import { explainApp } from "./explain-app.js";
 import { type GrantedPort, portAddresses } from "./port-addresses.js";
 import type { PortWishes } from "./port-wishes.js";
@@ -140,6 +141,15 @@ export class RunningApp {
     return Object.fromEntries(
       this.#apps.map(({ name, service }) => [service, (this.#granted.get(name) ?? []).map(textOf)]),
     );
+  }
+
+  /** One sentence for each port of these Compose services that another program has. Default: all. */
+  describeTakenPorts(services?: readonly string[]): readonly string[] {
+    return this.#apps
+      .filter(({ isCompose, service }) => isCompose && (services?.includes(service) ?? true))
+      .flatMap(({ name, service }) =>
+        this.#ports.takenPorts(name).map((port) => takenPortText(service, port)),
+      );
   }
 
   close(): Promise<void> {
