@@ -1,3 +1,4 @@
+import type { Secret } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { container, importInMemory, type TestImportResult } from "../testing/imported.js";
 
@@ -33,6 +34,9 @@ describe("values of variables on servers", () => {
     `command: "serve --salt 'a $SALT'"`,
     "entrypoint: [serve, --salt=$SALT]",
     "healthcheck: {test: ping $SALT}",
+    "healthcheck: {test: [CMD, ping, $SALT]}",
+    "pre_stop: [{command: stop $SALT}]",
+    "post_start: [{command: [start], environment: [A=$SALT]}]",
     "configs: [text]",
     "configs: [variable]",
     "configs: [file]",
@@ -74,10 +78,28 @@ describe("values of variables on servers", () => {
     });
   });
 
-  it.each(["healthcheck: {test: [CMD, ping, $SALT]}", "pre_stop: [{command: stop $SALT}]"])(
-    "cause a warning for %s",
-    (fields) => {
-      expect(importService(fields).losses.join()).toContain("has the value of a variable");
-    },
-  );
+  it("reach a health check without a shell as the same words", () => {
+    const { objects } = importService(`healthcheck: {test: [CMD, ping, "a b'$$c", $SALT]}`);
+    expect(objects).toMatchObject({
+      "Secret/app-secrets": {
+        data: { SAGONG_HEALTH_TEST: btoa(`'ping' 'a b'\\''$c' '${VALUE}'`) },
+      },
+      "Deployment/app": container({
+        readinessProbe: { exec: { command: ["/bin/sh", "-c", 'eval "exec $SAGONG_HEALTH_TEST"'] } },
+      }),
+    });
+  });
+
+  it("are only in Secrets for the hooks of a backup, which still fail with their pipeline", () => {
+    const texts = {
+      "compose.yaml": `x-backup: {repository: /backups, environment: {RESTIC_PASSWORD: a}}
+services: {app: {image: app, volumes: ["data:/d"], x-backup: {dump: dump $SALT | gzip, restore: [load, $SALT]}}}
+volumes: {data: {}}`,
+      ".env": `SALT=${VALUE}`,
+    };
+    const result = importInMemory(texts, { production: { servers: 1 } });
+    expect(publicText(result)).not.toContain(VALUE);
+    const { data } = result.objects["Secret/app-secrets"] as Secret; // The id has the kind.
+    expect(atob(data?.["SAGONG_BACKUP_DUMP"] ?? "")).toContain("set -o pipefail");
+  });
 });
