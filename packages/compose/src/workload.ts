@@ -147,6 +147,8 @@ export interface WorkloadPort {
   readonly published?: PublishedPort | undefined;
   /** The port of the pod's node that leads to this port. */
   readonly hostPort?: number | undefined;
+  /** The address of `hostPort`. Default: all. */
+  readonly hostIp?: string | undefined;
 }
 
 export interface PublishedPort {
@@ -156,6 +158,8 @@ export interface PublishedPort {
   readonly isLoopback: boolean;
   /** A loopback address other than 127.0.0.1. */
   readonly address?: string | undefined;
+  /** The only address of a server at which the port may answer. */
+  readonly hostIp?: string | undefined;
 }
 
 /** An HTTP route from outside, by host and path. */

@@ -39,33 +39,23 @@ function publishedPorts(port: Fields): readonly WorkloadPort[] {
   const host = port.text("host_ip") ?? "";
   if (host !== "" && host !== "localhost" && !parseIp(host))
     throw unexpectedValueError(port.at("host_ip"), host, "an IP address of this machine");
-  if (!LOOPBACK.test(host) && !/^(?:|0\.0\.0\.0|::)$/.test(host))
-    port.remarks.addWarning(
-      port.at("host_ip"),
-      "is ignored: the port is not limited to this address",
-    );
   // The modes differ only in Docker Swarm.
   port.markRead("mode");
   const name = port.text("name");
   port.reportUnreadFields({ app_protocol: "is ignored: set appProtocol in the Service" });
+  const isEveryAddress = ["", "0.0.0.0", "::"].includes(host);
   const onMachine = {
     ...(published === undefined ? {} : { number: published }),
     isLoopback: LOOPBACK.test(host),
     ...(LOOPBACK.test(host) && !["127.0.0.1", "localhost"].includes(host) ? { address: host } : {}),
+    ...(isEveryAddress || LOOPBACK.test(host) ? {} : { hostIp: host }),
   };
-  if (!LOOPBACK.test(host) && !["", "0.0.0.0", "::"].includes(host))
-    port.remarks.addWarning(
-      port.at("host_ip"),
-      `${host} is not used: the cluster chooses the addresses`,
-    );
-  if (LOOPBACK.test(host)) {
-    port.remarks.addNote(
-      port.path,
-      `is for this machine only: use kubectl port-forward to reach port ${number}`,
-    );
-    return [{ number, protocol, name, isPublic: false, published: onMachine }];
-  }
-  return [{ number, protocol, name, isPublic: true, published: onMachine }];
+  if (isEveryAddress) return [{ number, protocol, name, isPublic: true, published: onMachine }];
+  // A Service cannot be limited to one address of a node.
+  const advice = `use kubectl port-forward to reach port ${number}`;
+  if (onMachine.isLoopback) port.remarks.addNote(port.path, `is for this machine only: ${advice}`);
+  else port.remarks.addPortabilityNote(port.path, `is for ${host} only: ${advice}`);
+  return [{ number, protocol, name, isPublic: false, published: onMachine }];
 }
 
 /** The port on this machine. For a range such as `8000-8010`, the first port is used. */

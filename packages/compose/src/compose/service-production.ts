@@ -82,7 +82,7 @@ function publicPortsOf(service: Fields, ports: readonly WorkloadPort[]): readonl
   return service.texts("x-publish").map((text) => {
     const port = readPort(text, at);
     const listed = ports.filter(
-      ({ isPublic, published }) => isPublic && published?.number === port,
+      ({ isPublic, published }) => published?.number === port && (isPublic || published.hostIp),
     );
     if (listed.length === 0)
       throw unexpectedValueError(at, text, "a published port of ports, such as 2222 for 2222:22");

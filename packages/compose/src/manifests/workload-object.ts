@@ -192,14 +192,18 @@ function itemsOf({
 
 function containerPorts(workload: Workload): NonNullable<Container["ports"]> {
   const byKey = new Map(
-    workload.ports.map((port) => [`${port.number}${port.protocol}${port.hostPort}`, port]),
+    workload.ports.map((port) => [
+      `${port.number}${port.protocol}${port.hostPort} ${port.hostIp}`,
+      port,
+    ]),
   );
   const [ports, site] = [[...byKey.values()], sitePortOf(workload)];
   const named = ports.findIndex(({ number, protocol }) => number === site && protocol === "TCP");
-  return ports.map(({ number, protocol, hostPort }, at) => ({
+  return ports.map(({ number, protocol, hostPort, hostIp }, at) => ({
     ...(at === named ? { name: SITE_PORT_NAME } : {}),
     containerPort: number,
     ...(hostPort === undefined ? {} : { hostPort }),
+    ...(hostIp === undefined ? {} : { hostIP: hostIp }),
     ...(protocol === "TCP" ? {} : { protocol }),
   }));
 }

@@ -278,6 +278,15 @@ describe("ports and folders on servers", () => {
     expect(() => oneService(fields)).toThrow(text);
   });
 
+  it("opens a port of one address only at that address, and only with x-publish", () => {
+    const { objects } = oneService(`ports: ["10.9.0.5:5432:5432"], x-publish: 5432`);
+    const ports = [{ containerPort: 5432, hostPort: 5432, hostIP: "10.9.0.5" }];
+    expect(objects).toMatchObject({ "Deployment/app": container({ ports }) });
+    const compose = `services: { app: { image: app, ports: ["10.9.0.5:80:80"] } }`;
+    for (const result of [importFor(1, compose), importInMemory({ "compose.yaml": compose })])
+      expect(JSON.stringify(result.objects)).not.toMatch(/Ingress|LoadBalancer|hostPort/);
+  });
+
   it("refuses a folder that is too large for a copy, and a domain of two services", () => {
     const compose = `services: { app: { image: app, volumes: ["./db:/db"] } }`;
     const files = { "compose.yaml": compose, "db/rows": "x".repeat(300_000) };

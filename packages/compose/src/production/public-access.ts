@@ -68,12 +68,16 @@ function webPortOf({ ports }: Workload): WorkloadPort | undefined {
 
 function portOnServers(port: WorkloadPort, workload: Workload, remarks: Remarks): WorkloadPort {
   const { published, ...inner } = port;
-  if (!port.isPublic) return inner;
+  if (!port.isPublic && published?.hostIp === undefined) return inner;
   const at = `${workload.path}.ports`;
   const outer = published?.number;
   if (outer !== undefined && workload.production?.publicPorts.includes(outer)) {
-    remarks.addNote(at, `${outer} is public on each server that runs the service`);
-    return { ...inner, hostPort: outer };
+    const { hostIp } = published ?? {};
+    const text = hostIp
+      ? `answers only at ${hostIp}, while that server runs`
+      : "is public on each server that runs";
+    remarks.addNote(at, `${outer} ${text} the service`);
+    return { ...inner, hostPort: outer, hostIp };
   }
   const text = `${outer ?? port.number} is not opened on the servers`;
   if (workload.routes.some((route) => route.port === port.number)) {

@@ -1,9 +1,10 @@
 /** Builds the project of this folder, shows the plan, asks, and releases. */
-import { isApiError, NODES } from "@sagong/api";
+import { isApiError, NODES, type Stored } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
+import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText, escapeLine } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
-import { CommandError, withSignal } from "@sagong/client/session";
+import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { defaultStoreFolder } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import type { DevProject } from "../../project/load-project.js";
@@ -28,7 +29,7 @@ import {
   withTarget,
 } from "./deployed-project.js";
 import { findAuthor } from "../../project/find-author.js";
-import { isolateProject } from "./isolate-project.js";
+import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "./isolate-project.js";
 import { checkFrozen, keepsVolumes, planVolumes } from "./keep-volumes.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { claimMountsOf } from "./plan-warnings.js";
@@ -96,18 +97,12 @@ export async function deployProject(
   );
 }
 
-async function countServers({
-  servers,
-  session,
-}: Pick<Target, "session" | "servers">): Promise<number> {
-  if (servers.length > 0) return servers.length;
+/** Empty for a member of a team, who may not list nodes. */
+async function listRealNodes({ calls }: Session): Promise<readonly Stored<Node>[]> {
   try {
-    return Math.max(
-      1,
-      (await session.calls.list(NODES, { labelSelector: REAL_NODES })).items.length,
-    );
+    return (await calls.list(NODES, { labelSelector: REAL_NODES })).items;
   } catch (error) {
-    if (isApiError(error, "Forbidden")) return 1; // A member of a team may not list nodes.
+    if (isApiError(error, "Forbidden")) return [];
     throw error;
   }
 }
@@ -197,16 +192,18 @@ async function draftRelease(
   if (!flags.adopt) await checkOrigin(releases, { origin, project: draft }, session);
   const { images, remarks } = await findImages(target, deployment, current?.content, context);
   const volumes = planVolumes(draft.workloads, images, current?.content);
-  const loaded =
-    draft.workloads.length === 0
-      ? draft
-      : await loadDeployedProject(flags, io, {
-          servers: await countServers(target),
-          released: releases.flatMap(({ content }) => content.objects.flatMap(claimMountsOf)),
-          keptPaths: volumes.keptPaths,
-        });
+  const isCompose = draft.workloads.length > 0;
+  const nodes = isCompose && servers.length === 0 ? await listRealNodes(session) : [];
+  const loaded = !isCompose
+    ? draft
+    : await loadDeployedProject(flags, io, {
+        servers: servers.length || nodes.length || 1,
+        released: releases.flatMap(({ content }) => content.objects.flatMap(claimMountsOf)),
+        keptPaths: volumes.keptPaths,
+      });
   const live = current?.content.objects;
-  const project = isolateProject(loaded, { live, hasServers: servers.length > 0 });
+  const podRanges = servers.length > 0 ? SERVER_POD_RANGES : podRangesOf(nodes);
+  const project = isolateProject(loaded, { live, podRanges });
   const objects = describeObjects(project, session.namespace, current?.content);
   checkUnsetVariables(project.warnings, { objects, live: live ?? [] });
   const services = Object.fromEntries(

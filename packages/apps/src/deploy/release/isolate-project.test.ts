@@ -2,19 +2,20 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
+import type { Node } from "@sagong/api/gen/core-v1";
 import type { Io } from "@sagong/base/terminal";
 import { evaluatePolicies, TrafficPlan } from "@sagong/network/network-policy/plan";
 import { afterAll, expect, it } from "vitest";
 import type { DevProject } from "../../project/load-project.js";
 import { podTemplateOf } from "../../project/object-kinds.js";
 import { loadDeployedProject } from "./deployed-project.js";
-import { isolateProject } from "./isolate-project.js";
+import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "./isolate-project.js";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-isolate-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const NEW = { live: undefined, hasServers: true };
+const NEW = { live: undefined, podRanges: SERVER_POD_RANGES };
 const image = "app";
 const git = { image, ports: ["2222:22"], "x-publish": [2222] };
 const PROJECTS = {
@@ -87,24 +88,36 @@ it.each([
   expect(reaches(isolateProject(await load(PROJECTS[name]), NEW), from, to, port)).toBe(isOpen);
 });
 
-it("isolateProject() keeps a project as its current release is, unless the file decides", async () => {
+it("isolateProject() closes an open project, unless the file keeps it open", async () => {
   const { split } = PROJECTS;
   const project = await load(split);
   const isolated = isolateProject(project, NEW);
   const [open, closed] = [objectsOf(project), objectsOf(isolated)];
-  expect(isolateProject(project, { ...NEW, live: open })).toBe(project);
-  expect(isolateProject(project, { live: closed, hasServers: false })).toEqual(isolated);
-  const closing = await load({ ...split, "x-isolated": true });
-  expect(objectsOf(isolateProject(closing, { ...NEW, live: open }))).toEqual(closed);
+  expect(isolateProject(project, { ...NEW, live: open })).toEqual(isolated);
+  expect(isolateProject(project, { live: closed, podRanges: undefined })).toEqual(isolated);
   const opening = await load({ ...split, "x-isolated": false });
   expect(objectsOf(isolateProject(opening, { ...NEW, live: closed }))).toEqual(open);
 });
 
-it("isolateProject() adds no policy in the cluster of a kubeconfig, and warns about the key", async () => {
-  const project = await load({ ...PROJECTS.plain, "x-isolated": true });
-  const { manifests, warnings } = isolateProject(project, { ...NEW, hasServers: false });
-  expect(manifests).toBe(project.manifests);
-  expect(warnings.at(-1)).toMatchObject({ path: "x-isolated", isLoss: true });
+it("isolateProject() adds no policy in an unknown network, and refuses the key there", async () => {
+  const unknown = { ...NEW, podRanges: undefined };
+  const project = await load(PROJECTS.plain);
+  expect(isolateProject(project, unknown).manifests).toBe(project.manifests);
+  expect(() => isolateProject({ ...project, isIsolated: true }, unknown)).toThrow("is unknown");
+});
+
+it("podRangesOf() knows only the pod networks of Sagong's nodes", () => {
+  const node = (podCIDR: string): Stored<Node> => ({
+    metadata: { name: "a", uid: "a", resourceVersion: "1", creationTimestamp: "" },
+    spec: { podCIDR },
+    status: {
+      addresses: [{ type: "InternalIP", address: "127.0.0.1" }],
+      daemonEndpoints: { kubeletEndpoint: { Port: 1 } },
+    },
+  });
+  expect(podRangesOf([node("10.244.0.0/24"), node("10.244.1.0/24")])).toEqual(SERVER_POD_RANGES);
+  expect(podRangesOf([node("127.16.0.0/24")])).toBeUndefined();
+  expect(podRangesOf([])).toBeUndefined();
 });
 
 it("loadDeployedProject() refuses an x-isolated that is no flag", async () => {

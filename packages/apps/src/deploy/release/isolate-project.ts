@@ -1,11 +1,14 @@
 /**
- * Keeps the pods of other projects on the same servers away from a Compose project. Pure.
+ * Keeps the pods of other projects in the same cluster away from a Compose project. Pure.
  *
  * A policy can only allow, so the project lets in its own pods and every address that is no pod's.
  * Visitors have such addresses, and so do the ingress and the nodes, which are programs of the servers.
  */
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
+import type { Node } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy, NetworkPolicyPeer } from "@sagong/api/gen/networking-v1";
+import { agentAddress } from "@sagong/client/agent";
+import { CommandError } from "@sagong/client/session";
 import type { Remark, Workload } from "@sagong/compose";
 import { podNetwork } from "@sagong/orchestrator/parts";
 import type { DevProject } from "../../project/load-project.js";
@@ -13,47 +16,71 @@ import type { DevProject } from "../../project/load-project.js";
 export interface IsolationPlace {
   /** Objects of the current release. Undefined for a new project. */
   readonly live: readonly KubeObject[] | undefined;
-  /** False for the cluster of a kubeconfig, whose pod addresses and ingress are unknown. */
-  readonly hasServers: boolean;
+  /** The ranges of all pod addresses. Undefined for a cluster whose network and ingress are unknown. */
+  readonly podRanges: readonly string[] | undefined;
 }
 
 type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
 
 /** The names of Compose services have no dots. */
 const POLICY = "sagong.project";
-const POD_RANGES = (podNetwork(0).podIps ?? "").split(",");
 const NODE_RANGES_MAX = 256;
 const PATH = "x-isolated";
 
-/** Without `x-isolated`, a project stays as its current release is, and a new one is isolated. */
-export function isolateProject(
-  project: DevProject,
-  { live, hasServers }: IsolationPlace,
-): DevProject {
-  const { workloads, manifests, warnings } = project;
-  const wasIsolated = live?.some((one) => isPolicy(one) && one.metadata.name === POLICY);
-  const isWanted = project.isIsolated ?? wasIsolated ?? hasServers;
+export const SERVER_POD_RANGES: readonly string[] = (podNetwork(0).podIps ?? "").split(",");
+
+/** Undefined unless all nodes are Sagong's, and have pod networks. Each such cluster has a /16 and a /48. */
+export function podRangesOf(nodes: readonly Stored<Node>[]): readonly string[] | undefined {
+  const [octet, ...others] = new Set(
+    nodes.map((node) =>
+      agentAddress(node)?.isKubelet === false
+        ? /^10\.(\d+)\./.exec(node.spec?.podCIDR ?? "")?.[1]
+        : undefined,
+    ),
+  );
+  if (octet === undefined || others.length > 0) return undefined;
+  return [`10.${octet}.0.0/16`, `fd00:${octet}::/48`];
+}
+
+export function isolateProject(project: DevProject, place: IsolationPlace): DevProject {
+  const { workloads, manifests, warnings, isIsolated } = project;
   const [first] = manifests;
-  if (!isWanted || !first || !workloads.some(({ network }) => network)) return project;
+  if (isIsolated === false || !first || !workloads.some(({ network }) => network)) return project;
   const withRemark = (text: string, isLoss: boolean): readonly Remark[] => [
     ...warnings,
     { path: PATH, text, isLoss },
   ];
-  if (!hasServers && !wasIsolated)
-    return { ...project, warnings: withRemark("has no effect without servers", true) };
+  // A member of a team may not list nodes, and must not open the project.
+  const { podRanges = releasedRanges(place.live ?? []) } = place;
+  if (!podRanges) {
+    const text = "this cluster's pod network is unknown, so other projects can reach this one";
+    if (isIsolated)
+      throw new CommandError(
+        `${PATH} is true, but ${text}: remove the key, and apply a NetworkPolicy of your own`,
+      );
+    return { ...project, warnings: withRemark(text, false) };
+  }
   const own = manifests.map((one) => ({ ...one, object: withoutOtherNamespaces(one.object) }));
   const added = [
-    projectPolicy(own.map(({ object }) => object).filter(isPolicy), workloads),
+    projectPolicy(own.map(({ object }) => object).filter(isPolicy), workloads, podRanges),
     ...workloads.flatMap((workload) => publishedPolicy(workload, workloads)),
   ];
   return {
     ...project,
     manifests: [...own, ...added.map((object) => ({ ...first, object }))],
-    warnings: withRemark("other projects reach only this one's domains and published ports", false),
+    warnings: withRemark(
+      "other projects reach only this one's domains and published ports: false lets them in",
+      false,
+    ),
   };
 }
 
 const isPolicy = (object: KubeObject): object is NetworkPolicy => object.kind === "NetworkPolicy";
+
+function releasedRanges(live: readonly KubeObject[]): readonly string[] | undefined {
+  const policy = live.filter(isPolicy).find(({ metadata }) => metadata.name === POLICY);
+  return policy?.spec?.ingress?.[0]?.from?.flatMap(({ ipBlock }) => ipBlock?.except ?? []);
+}
 
 /** The policy that separates a service from other Compose networks lets all namespaces in. */
 function withoutOtherNamespaces(object: KubeObject): KubeObject {
@@ -71,18 +98,21 @@ function withoutOtherNamespaces(object: KubeObject): KubeObject {
 function projectPolicy(
   others: readonly NetworkPolicy[],
   workloads: readonly Workload[],
+  podRanges: readonly string[],
 ): NetworkPolicy {
   const matchExpressions = others
     .filter(({ spec }) => spec?.policyTypes?.includes("Ingress"))
     .flatMap(({ spec }) => Object.entries(spec?.podSelector?.matchLabels ?? {}))
     .map(([key, value]) => ({ key, operator: "NotIn", values: [value] }));
-  const outside = POD_RANGES.map((range) => ({
+  const outside = podRanges.map((range) => ({
     ipBlock: { cidr: range.includes(":") ? "::/0" : "0.0.0.0/0", except: [range] },
   }));
   const hasHostService = workloads.some(({ network }) => network?.pod.hostNetwork);
   return policyOf(POLICY, {
     podSelector: matchExpressions.length > 0 ? { matchExpressions } : {},
-    ingress: [{ from: [{ podSelector: {} }, ...outside, ...(hasHostService ? tunnelEnds() : [])] }],
+    ingress: [
+      { from: [{ podSelector: {} }, ...outside, ...(hasHostService ? tunnelEnds(podRanges) : [])] },
+    ],
   });
 }
 
@@ -90,8 +120,8 @@ function projectPolicy(
  * A service in a server's network reaches the names of others from the first address of that
  * server's pod range. The list has all possible ranges, so that it holds for later servers too.
  */
-function tunnelEnds(): readonly NetworkPolicyPeer[] {
-  const start = (POD_RANGES[0] ?? "").split(".", 2).join(".");
+function tunnelEnds([range = ""]: readonly string[]): readonly NetworkPolicyPeer[] {
+  const start = range.split(".", 2).join(".");
   return Array.from({ length: NODE_RANGES_MAX }, (_unused, at) => ({
     ipBlock: { cidr: `${start}.${at}.0/32` },
   }));

@@ -3,7 +3,14 @@
  * a runtime does not apply are listed, so that nobody relies on them. Pure.
  */
 import { join } from "node:path";
-import { GROUP_ADD, parseGroupAdd, parseRunAs, RUN_AS } from "@sagong/api/extensions";
+import {
+  GROUP_ADD,
+  parseGroupAdd,
+  parseRunAs,
+  RESTART_POLICY,
+  RUN_AS,
+  SERVICE_REVISION,
+} from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type {
@@ -87,7 +94,11 @@ export function containerSecurity(
   profileDir: string,
 ): ContainerSecurity {
   const ofPod = pod.spec?.securityContext;
-  const seccomp = securityContext.seccompProfile ?? ofPod?.seccompProfile;
+  const { annotations = {} } = pod.metadata;
+  // Docker filters the system calls of every container. Kubernetes does so only on request.
+  const isCompose = RESTART_POLICY in annotations || SERVICE_REVISION in annotations;
+  const usual = isCompose ? { type: "RuntimeDefault" } : undefined;
+  const seccomp = securityContext.seccompProfile ?? ofPod?.seccompProfile ?? usual;
   const appArmor = securityContext.appArmorProfile ?? ofPod?.appArmorProfile;
   const { add = [], drop = [] } = securityContext.capabilities ?? {};
   return {
