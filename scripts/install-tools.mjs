@@ -98,6 +98,7 @@ const DEBIAN = {
   "/usr/include/fuse3/fuse.h": "libfuse3-dev",
   "/usr/lib/cni/bridge": "containernetworking-plugins",
   "/usr/lib/postgresql/*/bin/initdb": "postgresql",
+  "/usr/lib/python3/dist-packages/etcd3": "python3-etcd3",
 };
 
 /** Debian's packages ask this program before they start a service. Exit code 101 forbids it. */

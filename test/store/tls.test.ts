@@ -3,7 +3,7 @@
  * and flags. Their clients must be accepted or refused alike.
  */
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
@@ -159,6 +159,29 @@ describe.skipIf(etcd === "" || etcdctl === "")(
       const made = started.find(({ endpoint }) => endpoint === first)?.dataDir ?? "";
       const known = ["--cacert", join(made, "fixtures/client/cert.pem"), `${first}/version`];
       expect(await run("curl", ["--silent", "--fail", ...known])).toContain("etcdserver");
+    });
+  },
+);
+
+describe.skipIf(etcdctl === "" || !existsSync("/usr/lib/python3/dist-packages/etcd3"))(
+  "python-etcd3 (skipped: needs etcdctl and python3-etcd3)",
+  () => {
+    it("logs in with a password over TLS, where it sends its token twice", async () => {
+      const files = { "cert-file": path("member.pem"), "key-file": path("member-key.pem") };
+      const [url = ""] = await startMembers({ ...files, "peer-auto-tls": "true" });
+      const flags = [`--endpoints=${url}`, `--cacert=${path("ca.pem")}`, "--command-timeout=20s"];
+      for (const words of ["user add root:secret", "user grant-role root root", "auth enable"]) {
+        expect(await run(etcdctl, [...flags, ...words.split(" ")])).not.toBe("refused");
+      }
+      const program = [
+        "import etcd3, sys",
+        "store = etcd3.client('127.0.0.1', sys.argv[1], sys.argv[2], user='root', password='secret')",
+        "events, cancel = store.watch('greeting')",
+        "store.put('greeting', 'hello')",
+        "print(next(events).value.decode())",
+      ].join("\n");
+      const args = ["-c", program, new URL(url).port, path("ca.pem")];
+      expect(await run("/usr/bin/python3", args)).toBe("hello");
     });
   },
 );

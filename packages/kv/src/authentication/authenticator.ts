@@ -59,9 +59,13 @@ export class Authenticator {
   }
 }
 
-/** Clients send the token as `token`, the JSON gateway sends it as `authorization`. */
+/**
+ * Clients send the token as `token`, the JSON gateway sends it as `authorization`. Transports join
+ * repeated fields with commas. As in etcd, the first one counts: python-etcd3 sends two over TLS.
+ */
 function tokenOf({ metadata }: Caller): string | undefined {
-  return metadata["token"] ?? metadata["authorization"]?.replace(/^Bearer /i, "");
+  const tokens = metadata["token"] ?? metadata["authorization"]?.replace(/^Bearer /i, "");
+  return tokens?.includes(",") ? tokens.slice(0, tokens.indexOf(",")) : tokens;
 }
 
 /**
