@@ -134,6 +134,17 @@ describe("withDiscoveredMembers()", () => {
     expect(again.initialCluster).toMatchObject(members);
   });
 
+  it("treats two spellings of an IPv6 address as equal, as etcd does", async () => {
+    const around = { ...AROUND, names: await startDnsServer({}), disk: memoryMemberDisk() };
+    const cluster = "--initial-cluster=b=http://[fd00::a]:2380";
+    const load = (url: string): StoreConfig =>
+      configOf("--discovery-srv=", cluster, `--initial-advertise-peer-urls=${url}`);
+    const found = await withDiscoveredMembers(load("http://[fd00::0a]:2380"), around);
+    expect(found.initialAdvertisePeerUrls).toEqual(["http://[fd00::a]:2380"]);
+    const other = withDiscoveredMembers(load("http://[fd00::b]:2380"), around);
+    await expect(other).rejects.toThrow("but missing from --initial-advertise-peer-urls");
+  });
+
   it("treats a host name and its address as equal, as etcd does", async () => {
     const names = await startDnsServer({});
     const around = { ...AROUND, names, disk: memoryMemberDisk() };

@@ -168,7 +168,13 @@ function identityIn(
 }
 
 function hasPeerUrls({ peerUrls }: Pick<Member, "peerUrls">, urls: readonly string[]): boolean {
-  return peerUrls.toSorted().join() === urls.toSorted().join();
+  // An IPv6 address has several spellings.
+  const textOf = (list: readonly string[]): string =>
+    list
+      .map((url) => URL.parse(url)?.href ?? url)
+      .toSorted()
+      .join();
+  return textOf(peerUrls) === textOf(urls);
 }
 
 function notAMemberError({ members, memberId }: ClusterIdentity): DataDirError {

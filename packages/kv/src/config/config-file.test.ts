@@ -84,6 +84,24 @@ describe("loadStoreSettings() with a configuration file", () => {
     );
   });
 
+  it("reads the nested sections of the discovery service", async () => {
+    const loaded = await load(`discovery-config:
+      token: t
+      client:
+        endpoints: [a:1, b:2]
+        request-timeout: 3000000000
+        secure: {cacert: /ca.crt, insecure-transport: false}
+        auth: {username: ada, password: p}`);
+    const discovery = {
+      token: "t",
+      urls: ["https://a:1", "https://b:2"],
+      requestTimeoutMs: 3_000,
+      caFile: "/ca.crt",
+      user: { name: "ada", password: "p" },
+    };
+    expect(loaded).toMatchObject({ config: { discovery } });
+  });
+
   it("reads the same settings from a file saved on Windows", async () => {
     const clean = await load(SAMPLE);
     const marked = `\uFEFF${SAMPLE.replaceAll("\n", "\r\n")}`;

@@ -11,12 +11,15 @@ import { ConfigError } from "./flag-group.js";
 import { FLAG_KINDS } from "./flag-table.js";
 import type { FlagValue, FlagValues } from "./flag-values.js";
 
-/** Maps the keys of each section to flags. */
+/** Maps the keys of each section, by its path, to flags. */
 const SECTIONS: Readonly<Record<string, (key: string) => string>> = {
   "client-transport-security": (key) => CLIENT_TLS[key] ?? key,
   "peer-transport-security": (key) => PEER_TLS[key] ?? `peer-${key}`,
   "socket-options": (key) => `socket-${key}`,
   "discovery-config": (key) => `discovery-${key}`,
+  "discovery-config.client": (key) => `discovery-${key}`,
+  "discovery-config.client.secure": (key) => `discovery-${key}`,
+  "discovery-config.client.auth": (key) => `discovery-${key === "username" ? "user" : key}`,
 };
 const CLIENT_TLS: Readonly<Record<string, string>> = {
   "allowed-cn": "client-cert-allowed-cn",
@@ -48,17 +51,16 @@ export function readConfigFile(path: string): FlagValues {
     }
     given.set(name, { text: textOf(name, key, value), where: `${key} in ${path}` });
   };
-  for (const [key, value] of Object.entries(readYaml(path))) {
-    const flagOf = SECTIONS[key];
-    if (flagOf === undefined) {
-      add(OTHER_SPELLINGS[key] ?? key, key, value);
-      continue;
+  const addSection = (section: object, prefix: string, flagOf: (key: string) => string): void => {
+    for (const [part, value] of Object.entries(section)) {
+      const key = `${prefix}${part}`;
+      const innerFlagOf = SECTIONS[key];
+      if (innerFlagOf === undefined) add(flagOf(part), key, value);
+      else if (isRecord(value)) addSection(value, `${key}.`, innerFlagOf);
+      else if (value !== null) throw new ConfigError(`invalid ${key} in ${path}`);
     }
-    if (value !== null && !isRecord(value)) throw new ConfigError(`invalid ${key} in ${path}`);
-    for (const [part, inner] of Object.entries(value ?? {})) {
-      add(flagOf(part), `${key}.${part}`, inner);
-    }
-  }
+  };
+  addSection(readYaml(path), "", (key) => OTHER_SPELLINGS[key] ?? key);
   return given;
 }
 

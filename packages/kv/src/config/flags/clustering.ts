@@ -185,14 +185,14 @@ export const CLUSTERING: FlagGroup<
 };
 
 /**
- * Whether the URLs differ only in their hosts, and one host is a name. That name may resolve to the
- * other host's address.
+ * Whether the URLs differ only in their hosts, and one host is a name or an IPv6 address. A name may
+ * resolve to the other host's address, and an IPv6 address has several spellings.
  */
 function mayResolveToSameUrls(some: readonly string[], others: readonly string[]): boolean {
   const shapes = [some, others].map((urls) =>
     urls.map((url) => url.replace(/\/\/.*:/, "//:")).toSorted(),
   );
-  const isNamed = [...some, ...others].some((url) => /\/\/[^[]*[a-z]/i.test(url));
+  const isNamed = [...some, ...others].some((url) => /\/\/.*[[a-z]/i.test(url));
   return isNamed && String(shapes[0]) === String(shapes[1]);
 }
 
