@@ -47,7 +47,7 @@ function entryFiles() {
   const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   return new Map(
     Object.entries(manifest.exports)
-      .filter(([entry]) => entry !== "./proto/*")
+      .filter(([, target]) => typeof target !== "string")
       .map(([entry, { types }]) => [
         entry.replace(".", "sagong"),
         types.replace(/^\.\/dist\/types\/(\w+)\//, `${root}packages/$1/dist/`),

@@ -39,7 +39,7 @@ function entriesOf(root: string): ReadonlyMap<string, string> {
   );
   return new Map(
     Object.entries(manifest.exports)
-      .filter(([entry]) => entry !== "./proto/*")
+      .filter(([, target]) => typeof target !== "string")
       .map(([entry, { types }]) => [
         entry.replace(".", "sagong"),
         types.replace(/^\.\/dist\/types\/(\w+)\/(.*)\.d\.ts$/, `${root}/packages/$1/src/$2.ts`),

@@ -144,7 +144,7 @@ function workspaceManifest(): object {
     readFileSync(join(root, "package.json"), "utf8"),
   );
   const entries = Object.entries(manifest.exports)
-    .filter(([entry]) => entry !== "./proto/*")
+    .filter(([, target]) => typeof target !== "string")
     .map(([entry, { types, ...code }]) => [
       entry,
       { types: types.replace(/^\.\/dist\/types\/(\w+)\//, "./packages/$1/dist/"), ...code },
