@@ -183,6 +183,22 @@ describe("loadStoreConfig()", () => {
     [["--cert-file=x"], "--cert-file and --key-file must both be present [cert: x, key: ]"],
     [["--peer-trusted-ca-file=x"], "--peer-cert-file and --peer-key-file must both be present"],
     [["--client-cert-auth"], "--client-cert-auth needs --trusted-ca-file"],
+    [
+      ["--client-cert-allowed-cn=a", "--auto-tls"],
+      "--client-cert-allowed-cn needs --trusted-ca-file",
+    ],
+    [
+      ["--peer-cert-allowed-hostname=a"],
+      "--peer-cert-allowed-hostname needs --peer-trusted-ca-file",
+    ],
+    [
+      ["--client-crl-file=r", "--cert-file=c", "--key-file=k"],
+      "--client-crl-file needs --trusted-ca-file",
+    ],
+    [
+      ["--peer-client-cert-auth", "--listen-peer-urls=http://0.0.0.0:2380"],
+      "--peer-client-cert-auth is set, but --listen-peer-urls has http://0.0.0.0:2380, expected https",
+    ],
     [["--peer-client-cert-auth=maybe"], "expected true or false"],
     [["--listen-peer-urls", "http://127.0.0.1"], 'does not have the form "host:port"'],
     [["--listen-peer-urls", "http://127.0.0.1:1/x"], "URL must not contain a path"],

@@ -1,6 +1,6 @@
 /**
  * A member's TLS settings for its clients or its peers. Each handshake uses the current file
- * contents and the rules for accepted certificates. Changes do not affect open connections.
+ * contents and the rules for accepted certificates. A revocation also ends open connections.
  */
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
@@ -41,7 +41,7 @@ const NOBODY: ReadonlySet<string> = new Set();
 
 /** Throws `TlsFileError` if a file cannot be used. */
 export function openTls(files: TlsFiles, side: TlsSide, owner: TlsDependencies): OpenTls {
-  const { protocol, logger, names = systemResolver() } = owner;
+  const { protocol, names = systemResolver() } = owner;
   const prefix = side === "client" ? "--" : "--peer-";
   const namedFile = (flag: string, path: string): NamedFile => ({ flag: `${prefix}${flag}`, path });
   const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile } = files;
@@ -72,9 +72,6 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsDependencies):
   const refusalByRules = ({ certificate }: VerifiedPeer): Refusal =>
     refusalOf(certificate, files, revoked());
   const hasRules = (crlFile ?? files.allowedCommonNames ?? files.allowedHostnames) !== undefined;
-  if (hasRules && !ca) {
-    logger.warn(`the rules for certificates have no effect without ${prefix}trusted-ca-file`);
-  }
   const takesFromEverywhere = side === "client" || files.skipsSourceCheck === true;
   const refusal = (client: VerifiedPeer): Refusal | Promise<Refusal> =>
     refusalByRules(client) ?? (takesFromEverywhere ? undefined : checkPeerAddress(client, names));

@@ -4,9 +4,15 @@ import type { TlsProtocol } from "@sagong/rpc";
 import { ConfigError, type FlagGroup } from "../flag-group.js";
 import { INTEGER, NAMES, OPTIONAL_TEXT, SWITCH, TEXT } from "../flag-kinds.js";
 import { tlsProtocol } from "../go-tls-names.js";
-import { isHttps } from "../store-url.js";
+import { isHttps, type StoreUrl } from "../store-url.js";
 import { MEMBER, type MemberConfig, type MemberFlags } from "./member.js";
-import { type TlsFiles, tlsFilesOf, type TlsFlags } from "./tls-files.js";
+import {
+  restrictionOf,
+  type TlsFiles,
+  tlsFilesOf,
+  type TlsFlags,
+  type TlsSide,
+} from "./tls-files.js";
 
 export interface SecurityFlags extends TlsFlags {
   readonly "tls-min-version": string;
@@ -28,6 +34,8 @@ export interface SecurityConfig {
   /** Host names that HTTP requests without TLS may use. Default: only browsers are restricted. */
   readonly hostWhitelist?: readonly string[] | undefined;
 }
+
+const LOOPBACK = /^(?:127\.[\d.]+|::1|localhost)$/;
 
 export const SECURITY: FlagGroup<
   SecurityFlags,
@@ -175,7 +183,9 @@ export const SECURITY: FlagGroup<
     },
   },
   read(flags, isGiven) {
-    const { dataDir } = MEMBER.read(flags, isGiven);
+    const { dataDir, listenClientUrls, listenPeerUrls } = MEMBER.read(flags, isGiven);
+    checkRestriction(flags, "client", listenClientUrls);
+    checkRestriction(flags, "peer", listenPeerUrls);
     return {
       clientTls: tlsFilesOf(flags, "client", dataDir),
       peerTls: tlsFilesOf(flags, "peer", dataDir),
@@ -204,6 +214,20 @@ export const SECURITY: FlagGroup<
     return undefined;
   },
 };
+
+/**
+ * Throws if the flags restrict who may connect, but other machines get only URLs without TLS. A
+ * plain URL beside a secure one is a choice that etcd's users rely on.
+ */
+function checkRestriction(flags: TlsFlags, side: TlsSide, urls: readonly StoreUrl[]): void {
+  const flag = restrictionOf(flags, side);
+  const open = urls.find(({ host, path }) => path === undefined && !LOOPBACK.test(host));
+  if (flag === undefined || open === undefined || urls.some(isHttps)) return;
+  throw new ConfigError(
+    `--${flag} is set, but --listen-${side}-urls has ${open.text}, expected https; ` +
+      `to accept everybody, remove --${flag}`,
+  );
+}
 
 function protocolOf(flags: SecurityFlags): TlsProtocol {
   try {

@@ -58,10 +58,13 @@ export function tlsFilesOf(flags: TlsFlags, side: TlsSide, dataDir: string): Tls
   const certFile = flags[`${prefix}cert-file`];
   const keyFile = flags[`${prefix}key-file`];
   const trustedCaFile = flags[`${prefix}trusted-ca-file`];
-  if (flags[`${prefix}client-cert-auth`] && trustedCaFile === undefined) {
-    throw new ConfigError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
-  }
   const rules = { trustedCaFile, ...rulesOf(flags, side), ...clientPairOf(flags, prefix) };
+  const restriction = restrictionOf(flags, side);
+  if (restriction !== undefined && trustedCaFile === undefined) {
+    throw new ConfigError(
+      `--${restriction} needs --${prefix}trusted-ca-file; to accept everybody, remove --${restriction}`,
+    );
+  }
   if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile, ...rules };
   if ((certFile ?? keyFile ?? trustedCaFile) === undefined) {
     return flags[`${prefix}auto-tls`] ? selfSignedFiles(flags, side, dataDir) : undefined;
@@ -70,6 +73,17 @@ export function tlsFilesOf(flags: TlsFlags, side: TlsSide, dataDir: string): Tls
     `--${prefix}cert-file and --${prefix}key-file must both be present ` +
       `[cert: ${certFile ?? ""}, key: ${keyFile ?? ""}]`,
   );
+}
+
+/** Returns the name of a flag that restricts who may connect, if one is set. */
+export function restrictionOf(flags: TlsFlags, side: TlsSide): string | undefined {
+  const names = [
+    side === "client" ? "client-cert-auth" : "peer-client-cert-auth",
+    `${side}-cert-allowed-cn`,
+    `${side}-cert-allowed-hostname`,
+    `${side}-crl-file`,
+  ] as const;
+  return names.find((name) => (Array.isArray(flags[name]) ? flags[name].length > 0 : flags[name]));
 }
 
 /** Uses the same paths as etcd, so existing self-signed certificates are reused. */
