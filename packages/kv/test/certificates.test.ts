@@ -91,7 +91,7 @@ async function fetchStatusLine(url: string, pair: TestCertificate): Promise<stri
 }
 
 describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s", (transport) => {
-  it("GHSA-3wh4-j44w-pg92: rejects revoked certificates on new connections to every port", async () => {
+  it("GHSA-3wh4-j44w-pg92: rejects revoked certificates on every port, also on open connections", async () => {
     const crlFile = await write("revoked.crl", AUTHORITY.revoke());
     const clientTls = { ...(await writeTlsFiles(SERVER)), crlFile };
     const { store } = await start(({ listenClientUrls }) => ({
@@ -111,8 +111,8 @@ describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s"
     const late = connect(url, ALICE);
     await expect(late.status({ timeoutMs: 500 })).rejects.toMatchObject({ name: "RpcError" });
     expect((await connect(url, BOB).range({ key: bytes("a") })).kvs).toHaveLength(1);
-    // Existing connections remain open.
-    expect((await early.range({ key: bytes("a") })).kvs).toHaveLength(1);
+    const read = () => early.range({ key: bytes("a") }, { timeoutMs: 500 }).catch(String);
+    await expect.poll(read).toMatch(/^RpcError/);
     // The refusal is logged once, however often the client connects.
     const refusals = said.filter((line) => line.includes("rejected connection on client endpoint"));
     expect(refusals).toEqual([expect.stringMatching(/serial [0-9A-F]+ revoked/)]);

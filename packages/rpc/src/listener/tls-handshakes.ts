@@ -1,7 +1,7 @@
 /**
  * Performs a listener's TLS handshakes. Each handshake uses the certificate, authority and rules
  * that are current when it begins. Owns each connection until it is secure and its client is
- * accepted, and enforces a timeout for that.
+ * accepted, and enforces a timeout for that. Closes it later if new files refuse its certificate.
  */
 import { Socket } from "node:net";
 import {
@@ -12,9 +12,9 @@ import {
   type TlsOptions,
   TLSSocket,
 } from "node:tls";
-import { type Clock, errorText } from "@sagong/base";
+import { type Clock, errorText, type Timer } from "@sagong/base";
 import { trustIntermediateCas, trustOptions } from "@sagong/base/real";
-import type { VerifiedPeer, Refusal, ServerTls } from "../server.js";
+import type { VerifiedPeer, Refusal, RefusedClient, ServerTls } from "../server.js";
 import { hasServerName } from "./client-hello.js";
 import { closeIfNotYetValid } from "./close-if-not-yet-valid.js";
 import { readUntil } from "./read-until.js";
@@ -24,6 +24,8 @@ import { readUntil } from "./read-until.js";
  * is closed when it expires.
  */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** How often to look for changed files while clients with certificates are connected. */
+const RECHECK_MS = 2_000;
 const PROTOCOLS: readonly string[] = ["h2", "http/1.1"];
 
 /** Starts the handshake of a connection. No bytes may have been read from it, or all must have been put back. */
@@ -41,6 +43,7 @@ type CurrentTls = Omit<ServerTls, "cert" | "key"> & Partial<Pick<ServerTls, "cer
 
 export function createHandshake(options: HandshakeOptions): Handshake {
   const { tls, clock, timeoutMs = HANDSHAKE_TIMEOUT_MS } = options;
+  const accepted = new AcceptedClients(tls, clock);
   const createOne = (shown: CurrentTls, SNICallback?: TlsOptions["SNICallback"]): TlsServer => {
     const server = createTlsServer(
       {
@@ -49,7 +52,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
         noDelay: true,
         ...(SNICallback ? { SNICallback } : {}),
       },
-      (socket) => admitClient(socket, { ...options, timeoutMs }),
+      (socket) => admitClient(socket, { ...options, timeoutMs }, accepted),
     );
     if (shown.clientCa !== undefined) trustIntermediateCas(server);
     return server.on("tlsClientError", (error, socket) => {
@@ -109,6 +112,7 @@ function withAlpn(secureContext: SecureContext): SecureContext {
 function admitClient(
   socket: TLSSocket,
   { tls, clock, onSecure, timeoutMs }: HandshakeOptions & { readonly timeoutMs: number },
+  accepted: AcceptedClients,
 ): void {
   socket.on("error", () => socket.destroy()); // A broken connection is the client's problem.
   closeIfNotYetValid(socket, clock);
@@ -116,9 +120,10 @@ function admitClient(
   if (!certificate || !tls.refusalOf) return onSecure(socket);
   const client: VerifiedPeer = { certificate, address: addressOf(socket) };
   const decide = (reason: Refusal): void => {
-    if (reason === undefined) return socket.destroyed ? undefined : onSecure(socket);
-    tls.onRefused?.({ ...client, reason });
-    socket.destroy();
+    if (reason !== undefined) return refuse(socket, { ...client, reason }, tls);
+    if (socket.destroyed) return;
+    accepted.add(socket, client);
+    onSecure(socket);
   };
   const refusal = tls.refusalOf(client);
   if (!(refusal instanceof Promise)) return decide(refusal);
@@ -129,6 +134,48 @@ function admitClient(
       timer.cancel();
       decide(reason);
     });
+}
+
+function refuse(socket: TLSSocket, client: RefusedClient, { onRefused }: ServerTls): void {
+  onRefused?.(client);
+  socket.destroy();
+}
+
+/** Applies the rules again when the files have changed, so that a revoked certificate loses its connections. */
+class AcceptedClients {
+  readonly #tls: ServerTls;
+  readonly #clock: Clock;
+  readonly #clients = new Map<TLSSocket, VerifiedPeer>();
+  #checkedFiles: unknown;
+  #timer: Timer | undefined;
+
+  constructor(tls: ServerTls, clock: Clock) {
+    this.#tls = tls;
+    this.#clock = clock;
+  }
+
+  add(socket: TLSSocket, client: VerifiedPeer): void {
+    if (this.#clients.size === 0) this.#schedule();
+    this.#clients.set(socket, client);
+    socket.once("close", () => {
+      this.#clients.delete(socket);
+      if (this.#clients.size === 0) this.#timer?.cancel();
+    });
+  }
+
+  #schedule(): void {
+    this.#timer = this.#clock.schedule(RECHECK_MS, () => {
+      this.#schedule();
+      const files = this.#tls.current?.();
+      if (files === this.#checkedFiles) return;
+      this.#checkedFiles = files;
+      for (const [socket, client] of this.#clients) {
+        // A decision that needs a name server is not repeated: its failure must not end a connection.
+        const reason = this.#tls.refusalOf?.(client);
+        if (typeof reason === "string") refuse(socket, { ...client, reason }, this.#tls);
+      }
+    });
+  }
 }
 
 function reportFailure({ onRefused }: ServerTls, error: Error, socket: TLSSocket): void {
