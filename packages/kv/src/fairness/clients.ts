@@ -159,7 +159,7 @@ export class Clients implements Ledger {
 
 function anonymousNameOf(caller: Caller | undefined): string {
   if (caller?.peer === undefined || caller.isInProcess) return MEMBER;
-  return `address:${caller.peer.replace(/:\d+$/, "")}`;
+  return `address:${caller.peer.replaceAll(/^::ffff:(?=\d+\.)|:\d+$/g, "")}`;
 }
 
 /** Ends the period of the owners that were active in it. Returns one that has been light for long enough. */

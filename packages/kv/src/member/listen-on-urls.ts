@@ -56,6 +56,15 @@ export interface Listener {
 
 const LOOPBACK = /^(?:127\.[\d.]+|::1|localhost)$/;
 
+/**
+ * Hosts that Go binds otherwise than Node. Without a host, Node listens on both families if the
+ * machine has IPv6. It would bind `localhost` to whichever address the resolver names first.
+ */
+const BOUND_HOSTS: ReadonlyMap<string, string> = new Map([
+  ["0.0.0.0", ""],
+  ["localhost", "127.0.0.1"],
+]);
+
 export const NO_TRAFFIC: Traffic = { receivedBytes: 0, sentBytes: 0 };
 
 export async function listen(options: ListenerOptions): Promise<Listener> {
@@ -111,7 +120,7 @@ async function listenOn(
       return urls.map(({ text }) => text);
     }
     const { port } = await server.listen({
-      host,
+      host: BOUND_HOSTS.get(host) ?? host,
       port: url.port,
       security,
       reusesPort,
