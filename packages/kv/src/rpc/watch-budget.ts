@@ -1,3 +1,4 @@
+/** The memory that a member gives to watches and streams, and to the responses that wait for their clients. */
 import { RpcError, type ServerCall, StatusCode } from "@sagong/rpc";
 import type { KeyRange } from "../mvcc/key-range.js";
 

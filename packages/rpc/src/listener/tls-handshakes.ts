@@ -24,7 +24,7 @@ import { readUntil } from "./read-until.js";
  * is closed when it expires.
  */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** How often to look for changed files while clients with certificates are connected. */
+/** Time between two checks for changed files while clients with certificates are connected. */
 const RECHECK_MS = 2_000;
 const PROTOCOLS: readonly string[] = ["h2", "http/1.1"];
 
