@@ -18,6 +18,7 @@ const alias = [
 const PACKAGE_TEST = "test/package/package.test.ts";
 const PACKAGE_JOURNEY = "test/package/host-projects.test.ts";
 const MIXED_PLANES_TEST = "test/machines/mixed-planes.test.ts";
+const MAIN_JOB_TEST = "test/main-job.test.ts";
 const KEEP_LOGS = "test/support/keep-logs.ts";
 
 const besideSource = (suffix: string): string[] => [
@@ -84,9 +85,20 @@ export default defineConfig({
           name: "unit",
           include: [...besideSource(".test"), "test/*.test.ts"],
           // test/package/docs.test.ts runs these two examples, as part of the pages on operators.
-          exclude: [...besideSource(".long.test"), "examples/{site,secret-copy}/**"],
+          exclude: [...besideSource(".long.test"), "examples/{site,secret-copy}/**", MAIN_JOB_TEST],
           ...unitSettings,
           // Each worker loads and compiles most of the product, so more of them cost CPU time.
+          maxWorkers: availableParallelism() > 2 ? 3 : 2,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          // Also in `npm test`. The default cluster of root changes its network, so it gets one of its own.
+          name: "main-job",
+          include: [MAIN_JOB_TEST],
+          ...unitSettings,
+          pool: systemSettings.pool,
           maxWorkers: availableParallelism() > 2 ? 3 : 2,
         },
       },

@@ -10,7 +10,7 @@ import { runMainJob, startOnFreePorts } from "./support/main-job.js";
 
 const LIMIT_MS = 120_000;
 
-const cluster = new LocalCluster(0);
+const cluster = new LocalCluster(0).withDefaultNetwork();
 
 describe("sagong start", { timeout: 2 * LIMIT_MS }, () => {
   beforeAll(() => startOnFreePorts(cluster), 2 * LIMIT_MS);

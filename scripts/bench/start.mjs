@@ -87,7 +87,7 @@ function measureLibrary() {
 /** @param {readonly string[]} own the flags of this kind */
 async function measureCommand(own) {
   const name = ["sagong start", ...own].join(" ");
-  const args = [`--port-offset=${flags["port-offset"]}`, ...own];
+  const args = [`--port-offset=${flags["port-offset"]}`, "--network=host", ...own];
   const idleTimes = { idleMs: flags.idle * 1_000, sampleMs: flags.sample * 1_000 };
   const builds = flags.before === undefined ? [root] : [root, resolve(flags.before)];
   /** @type {Start[][]} */

@@ -21,6 +21,7 @@ export const JOURNEYS = [
   "test/machines/dev.test.ts",
   "test/package/terminal.test.ts",
   "test/network/service-traffic.test.ts",
+  "test/network/first-minute.test.ts",
   "test/kubernetes/cluster.test.ts",
   "test/network/without-root-networks.test.ts",
   "test/kubernetes/cluster-disk.test.ts",

@@ -13,7 +13,6 @@ const SLOWEST = [
   "scripts/verify/release/release.test.mjs",
   "packages/node/test/agent.test.ts",
   "packages/kv/test/stored-index.test.ts",
-  "test/main-job.test.ts",
   "test/package/package.test.ts",
   "test/windows/wine.test.ts",
   "test/store/chaos-network.test.ts",
@@ -33,7 +32,16 @@ const SLOWEST = [
 ];
 
 /** A worker is replaced when the project changes, so each project's files stay together. */
-const PROJECTS = ["unit", "package", "system", "long", "alone", "journeys", "package-journeys"];
+const PROJECTS = [
+  "main-job",
+  "unit",
+  "package",
+  "system",
+  "long",
+  "alone",
+  "journeys",
+  "package-journeys",
+];
 
 /** `npm run verify -- flakes --shuffle` asks for a random order in each project. */
 const shuffleSeed = process.env["TEST_SHUFFLE"] === "true" ? process.env["TEST_SEED"] : undefined;

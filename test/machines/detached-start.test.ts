@@ -10,7 +10,14 @@ import { repositoryRoot } from "../support/repository-root.js";
 import { run } from "../support/tools.js";
 
 const PORT_OFFSET = 6_000;
-const START = ["start", "--detach", "--single", "--members=1", `--port-offset=${PORT_OFFSET}`];
+const START = [
+  "start",
+  "--detach",
+  "--single",
+  "--members=1",
+  "--network=host",
+  `--port-offset=${PORT_OFFSET}`,
+];
 
 let folder: string;
 const program = `${repositoryRoot()}/packages/cli/bin/sagong.mjs`;

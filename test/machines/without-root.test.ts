@@ -58,7 +58,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
   }, LIMIT_MS);
 
   it("start reports what is missing for image support, and a pod runs from its image", async () => {
-    expect(cluster.said).toContain("Without root: no limits of CPU and memory, no ports below");
+    expect(cluster.said).toMatch(/without limits of CPU and memory[^]*no ports below 1024/);
     await kubectl("run", "shell", "--image=shell:1");
     await kubectl("wait", "--for=condition=Ready", "pod/shell", "--timeout=100s");
     const look = "id -u; hostname; tr '\\0' ' ' </proc/1/cmdline";

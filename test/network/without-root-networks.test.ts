@@ -236,8 +236,10 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     await user.replaceFile("/usr/sbin/nft", "");
     const idle = "{ image: nginx:1, command: [sleep, '1000'], stop_grace_period: 1s }";
     writeFileSync(join(user.home, "compose.yaml"), `services: { one: ${idle}, two: ${idle} }`);
-    await startDev("cannot find each other by name", "--reset");
-    expect(said).toMatch(/this machine has no nft\. To fix it: sudo .* nftables\n/);
+    await startDev("PodNetworkMissing", "--reset");
+    expect(said).toMatch(/create a new cluster: sudo .* nftables\n/);
+    await stopDev();
+    await startDev("cannot find each other by name", "--network=host");
     expect(said).not.toContain("The app is ready");
     expect(existsSync(join(user.home, ".sagong/volumes/data"))).toBe(false);
     await stopDev();

@@ -161,7 +161,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
       ./node -e 'require("bcrypt")'
       cd /tmp
       ln -s /usr/local/bin/sagong etcd && ./etcd --version | grep -q '^etcd Version'
-      sagong start --detach --single --members 1 --container-runtime process
+      sagong start --detach --single --members 1 --container-runtime process --network host
       sagong kv put a b
       sagong get nodes
       ps -o args

@@ -1,7 +1,7 @@
 /**
  * Types the shell blocks of the README and the tour into an interactive bash and zsh, in a copy of
  * the clone named `sagong (1)`. A block is repeated only where the page tells the reader to wait.
- * The only additions are flags that avoid the usual ports, a public registry and a browser.
+ * The only additions are flags that avoid the usual ports and a browser.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -16,7 +16,7 @@ import { findTool, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { InteractiveShell, type ShellName } from "./terminal/interactive-shell.js";
 
-const START_FLAGS = "--port-offset 3700 --container-runtime process";
+const START_FLAGS = "--port-offset 3700";
 /** zsh is the stricter one. */
 const SHELLS: ShellName[] = REPEATS_ALL ? ["bash", "zsh"] : ["zsh"];
 const READY = /Ctrl-C stops everything/;

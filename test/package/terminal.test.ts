@@ -18,7 +18,7 @@ interface Definition {
 
 const CLONE = await versionOfClone();
 const RELEASE = findRelease("ade8ad53");
-const cluster = new LocalCluster(7_300, ["--single", "--members=1", "--network=host"]);
+const cluster = new LocalCluster(7_300, ["--single", "--members=1"]);
 const folder = join(cluster.dataDir, "project");
 const MANIFESTS = join(folder, "objects.json");
 const CHANGED = join(folder, "changed.json");

@@ -111,7 +111,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
 describe.skipIf(isMissing).each(FOLDERS)(
   "a cluster folder written by $commit",
   ({ commit, folder }) => {
-    const cluster = new LocalCluster(7_000, [`--history=${TEN_YEARS}`]);
+    const cluster = new LocalCluster(7_000, [`--history=${TEN_YEARS}`]).withDefaultNetwork();
     const nameOf = ({ kind, metadata }: ObjectRecord): string => `${kind}/${metadata.name}`;
 
     beforeAll(async () => {

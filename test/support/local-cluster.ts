@@ -45,6 +45,8 @@ export class LocalCluster {
   readonly kubeconfig: string;
   endpoints: readonly string[] = [];
   readonly #args: readonly string[];
+  /** Most tests reach pods and services from this machine, and need no root. */
+  #network: readonly string[] = ["--network=host"];
   #offset = 0;
   readonly #program: SagongProgram;
   #child: ChildProcess | undefined;
@@ -61,6 +63,12 @@ export class LocalCluster {
     this.#args = args;
     this.#program = program;
     this.setPortOffset(portOffset);
+  }
+
+  /** Lets `sagong start` choose the network, as it does for a user. */
+  withDefaultNetwork(): this {
+    this.#network = [];
+    return this;
   }
 
   /** Changes the ports for the next start. */
@@ -111,6 +119,7 @@ export class LocalCluster {
         // With this runtime a pod without a command is refused, so that no test uses public
         // registries.
         ...(this.#program === OF_THE_CLONE ? ["--container-runtime=process"] : []),
+        ...this.#network,
         ...this.#args,
         ...more,
       ],

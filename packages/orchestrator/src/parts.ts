@@ -18,6 +18,7 @@ export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
 export { claimPodRange } from "./layout/claim-pod-range.js";
 export {
+  isNetworkChosen,
   readMachineRecord,
   readRecord,
   recordedSimulatedNodes,
@@ -105,7 +106,8 @@ export { DiskWatch } from "./run/disk-watch.js";
 export { SpaceAlarm } from "./run/space-alarm.js";
 export { missingForImages, requireImages } from "./run/node-namespaces.js";
 export { checkLimits } from "./run/check-limits.js";
-export { checkNamespaceFlags, checkPodNetworks, needsUserNamespace } from "./run/pod-networks.js";
+export { describeMissingFeatures } from "./run/missing-features.js";
+export { chooseNetwork, needsUserNamespace } from "./run/pod-networks.js";
 export { Progress } from "./run/progress.js";
 export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
 export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";

@@ -27,7 +27,12 @@ const PORT_OFFSET = 17_000;
  * @returns {Promise<Target>}
  */
 export async function startSagong({ node, checkout = root }, folder) {
-  const words = ["start", `--data-dir=${folder}/data`, `--port-offset=${PORT_OFFSET}`];
+  const words = [
+    "start",
+    `--data-dir=${folder}/data`,
+    `--port-offset=${PORT_OFFSET}`,
+    "--network=host",
+  ];
   const program = resolve(checkout, "packages/cli/bin/sagong.mjs");
   const child = spawn(node, [program, ...words], {
     stdio: ["ignore", "pipe", "inherit"],

@@ -20,7 +20,7 @@ const PORTS = { "controller-manager": 10_257, scheduler: 10_259 };
  */
 export async function startSagongPlane({ program, node, portOffset }, folder) {
   const flags = [`--data-dir=${folder}/data`, `--port-offset=${portOffset}`, "--nodes=0"];
-  const child = spawn(node, [program, "start", ...flags], {
+  const child = spawn(node, [program, "start", "--network=host", ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
     env: { ...process.env, ETCD_QUOTA_BACKEND_BYTES: String(QUOTA_BYTES) },
   });

@@ -41,6 +41,7 @@ export async function startSagong(folder, flags) {
     "--members=1",
     `--nodes=${NODE_NAMES.length}`,
     "--container-runtime=process",
+    "--network=host",
     ...flags,
   ];
   const program = `${root}packages/cli/bin/sagong.mjs`;

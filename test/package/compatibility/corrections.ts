@@ -18,4 +18,9 @@ export const CORRECTIONS: readonly Correction[] = [
     ],
     why: "With the default *, any website could read and delete all keys through its visitor's browser.",
   },
+  {
+    part: "commands",
+    changes: ["sagong node --network default is gone", "sagong start --network default is gone"],
+    why: "Containers on the machine's network were open to other computers, and ignored network policies.",
+  },
 ];

@@ -14,3 +14,6 @@ export const HOST_PROCESS_FORBIDDEN = "HostProcessForbidden";
  * Pod Security allows host processes in a namespace.
  */
 export const HOST_PROCESS_CHECK = "sagong-host-process-check-";
+
+/** The reason of a container that waits, because its node has no pod networks and no `--network=host`. */
+export const POD_NETWORK_MISSING = "PodNetworkMissing";

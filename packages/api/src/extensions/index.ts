@@ -212,7 +212,12 @@ export {
   sentImageReference,
 } from "./deploy/sent-images.js";
 export { isHostImage } from "./host-image.js";
-export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
+export {
+  HOST_PROCESS_CHECK,
+  HOST_PROCESS_FORBIDDEN,
+  POD_NETWORK_MISSING,
+  PROCESS_HANDLER,
+} from "./host-processes.js";
 export {
   FIX_PREFIX,
   POD_CHECK_CONDITION,

@@ -2,24 +2,24 @@
  * A project's cluster. It either already runs in the project's data folder, or is started for the
  * project.
  */
-import { errorText } from "@sagong/base";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
 import {
   type BackgroundCluster,
-  checkPodNetworks,
+  chooseNetwork,
   type CommandContext,
   claimDataDir,
   ClusterError,
   clusterProcess,
+  describeMissingFeatures,
   freePortOffset,
   ignoredFlagsWarning,
   lastPortOffset,
   missingForImages,
   type NetworkKind,
   type Progress,
+  readRecord,
   recordedMembers,
-  recordedNetwork,
   runInBackground,
   stopCluster,
 } from "@sagong/orchestrator/parts";
@@ -42,45 +42,41 @@ interface ClusterChoice {
   /** Default: the offset of the last start. A new cluster gets an offset whose ports are free. */
   readonly portOffset?: number | undefined;
   readonly hostProcesses?: HostProcessPolicy | undefined;
-  /** From `chooseNetwork()`. */
-  readonly network: NetworkKind;
+  /** Default: as for `sagong start`. */
+  readonly network?: NetworkKind | undefined;
   /** Whether a newly started cluster outlives this program. */
   readonly isDetached: boolean;
 }
 
 /**
- * Chooses the kind of network for the cluster in `dataDir`. By default, pods in a new cluster get
- * their own networks if this machine supports that. Prints what the machine lacks. Throws if the
- * cluster's network kind differs from `wanted`, or if the cluster needs pod networks that the
- * machine does not support.
+ * Prints what the machine lacks for the cluster in `dataDir`. Throws if the cluster has
+ * another kind than `wanted`, or if it needs pod networks that the machine does not support.
  */
-export function chooseNetwork(
-  {
-    dataDir,
-    network: wanted,
-  }: { readonly dataDir: string; readonly network?: NetworkKind | undefined },
+export function checkNetwork(
+  { dataDir, network: wanted }: Pick<ClusterChoice, "dataDir" | "network">,
   progress: Pick<Progress, "say">,
-): NetworkKind {
-  const recorded = recordedNetworkKind(dataDir);
-  if (recorded !== undefined && (wanted ?? recorded) !== recorded) {
+): void {
+  const record = readRecord(dataDir);
+  const recorded = record?.network?.kind ?? "host"; // Records of version 0.1.0 do not name it.
+  if (record && record.hasRun !== false && (wanted ?? recorded) !== recorded) {
     throw new ClusterError(
       `Cannot use --network ${wanted}: the cluster in ${dataDir} was created with --network ${recorded}; ` +
         "to create a new one, add --reset, which deletes all data of the cluster, or choose another --data-dir",
     );
   }
-  const kind = recorded ?? wanted;
   // A running cluster has passed the check, and may belong to another user.
-  if (kind === "host" || (kind === "pods" && clusterProcess(dataDir)?.isReady)) return kind;
-  try {
-    for (const limit of checkPodNetworks()) progress.say(limit);
-    return "pods";
-  } catch (error) {
-    if (kind === "pods") throw error;
-    progress.say(
-      `The containers share this machine's network, so two services cannot listen on the same port. ${errorText(error)}`,
-    );
-    return "host";
+  if (clusterProcess(dataDir)?.isReady) {
+    const ignored = wanted === "host" && ignoredFlagsWarning(dataDir, { "--network": wanted });
+    if (ignored) progress.say(ignored);
+    return;
   }
+  const network = chooseNetwork({ dataDir, network: wanted });
+  for (const line of describeMissingFeatures({
+    network,
+    runtime: { kind: "auto" },
+    isSingle: false,
+  }))
+    progress.say(line);
 }
 
 /** A sentence for the user if the cluster already runs with another port offset. */
@@ -121,22 +117,16 @@ async function startCluster(
   const portOffset =
     choice.portOffset ??
     (known === undefined ? await freePortOffset(dataDir) : lastPortOffset(dataDir));
-  const release = await claimDataDir({ dataDir, members, portOffset, networkKind: network });
+  const release = await claimDataDir({ dataDir, members, portOffset });
   release(); // The cluster's own process claims the folder for itself.
   const args = [
     `--data-dir=${dataDir}`,
     `--members=${members}`,
-    `--network=${network}`,
+    ...(network === undefined ? [] : [`--network=${network}`]),
     `--port-offset=${portOffset}`,
     ...(choice.hostProcesses ? [`--host-processes=${choice.hostProcesses}`] : []),
     // Nodes that run images without root need processes of their own.
     ...(missingForImages({ isSingle: true }) === undefined ? ["--single"] : []),
   ];
   return runInBackground({ args, dataDir, endsWithParent: !choice.isDetached }, context);
-}
-
-/** Network of the folder's cluster. Undefined if there is no cluster. */
-function recordedNetworkKind(dataDir: string): NetworkKind | undefined {
-  if (recordedMembers(dataDir) === undefined) return undefined;
-  return recordedNetwork(dataDir)?.kind ?? "host"; // Records of version 0.1.0 do not name it.
 }

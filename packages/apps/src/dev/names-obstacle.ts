@@ -7,8 +7,6 @@ import {
   recordedNetwork,
 } from "@sagong/orchestrator/parts";
 
-const DNS_PORT = 53;
-
 /**
  * Returns the reason and the fix if pods in the cluster in `dataDir` cannot find services by name.
  * On the machine's network, pods need their own resolv.conf, and DNS needs port 53.
@@ -20,8 +18,7 @@ export function serviceDnsProblem(dataDir: string): string | undefined {
   if (!IS_LINUX) return `${cause}, and names need Linux`;
   const hasOwnFiles =
     process.getuid?.() === 0 || missingForImages({ isSingle: false }) === undefined;
-  const hasDns =
-    network && podsReachServices(network) && !privilegedPortCommand(undefined, DNS_PORT);
+  const hasDns = network && podsReachServices(network) && !privilegedPortCommand();
   if (hasOwnFiles && hasDns) return undefined;
   return `${cause}. To give them their own: sagong dev --network=pods --reset, which deletes the cluster's data`;
 }

@@ -78,7 +78,9 @@ export class DoctorChecks {
     const firewall = await this.#checkFirewall(
       result && hasTraffic ? podCheckFailure(result) === undefined : undefined,
     );
-    const local = [...containers, ...(await this.#checkPodNetwork()), ...firewall, ...ports];
+    const optional = [...containers, ...(await this.#checkPodNetwork())];
+    const works = result !== undefined && podCheckFailure(result) === undefined;
+    const local = [...(works ? optional.map(asLimit) : optional), ...firewall, ...ports];
     const pods = cluster.checks.flatMap((check) =>
       this.#podCheckFindings(check, causesOf(check, [...local, ...disk])),
     );
@@ -142,11 +144,14 @@ export class DoctorChecks {
   }
 
   #checkPodNetwork(): Promise<Findings> {
-    return runCheck("pod-network", async () =>
-      this.#sharesNetwork
-        ? [skippedFinding("pod-network", "Pods share this machine's network")]
-        : diagnosePodNetwork(readPodNetworkFacts(this.#machine), this.#machine),
-    );
+    const [target, machine] = [this.#target, this.#machine];
+    const isWanted = machine.isLinux && target.refusesImages && target.runtime.kind !== "process";
+    return runCheck("pod-network", async () => {
+      if (this.#sharesNetwork && !isWanted)
+        return [skippedFinding("pod-network", "Pods share this machine's network")];
+      const findings = diagnosePodNetwork(readPodNetworkFacts(machine), machine);
+      return isWanted ? [...findings, NO_POD_NETWORKS] : findings;
+    });
   }
 
   #checkFirewall(podsWork: boolean | undefined): Promise<Findings> {
@@ -225,6 +230,17 @@ export class DoctorChecks {
     const fix = cause && "fix" in cause ? cause.fix : check.result?.causes[0]?.fix;
     return diagnosePodCheck(check, { isRoot: this.#machine.isRoot, fix });
   }
+}
+
+const NO_POD_NETWORKS = warningFinding(
+  "pod-network",
+  "This cluster was created without pod networks, so it runs images only with --network=host, where other computers reach all their ports",
+  "sagong start --data-dir NEW-FOLDER",
+);
+
+/** A running cluster does without what its start has named as missing. `sagong status` calls it healthy. */
+function asLimit(finding: Finding): Finding {
+  return finding.level === "problem" ? { ...finding, level: "warning" } : finding;
 }
 
 const START_CHECKS: readonly Check[] = [

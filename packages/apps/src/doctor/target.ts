@@ -8,11 +8,12 @@ import type { RequestedRuntime } from "@sagong/node/runtime";
 import { INNER_DATA_DIR, readContainerRecord } from "@sagong/orchestrator/in-container";
 import {
   clusterProcess,
+  isNetworkChosen,
   lastPortOffset,
   type NetworkKind,
   readMachineRecord,
   recordedMembers,
-  recordedNetwork,
+  readRecord,
   readNodeCount,
 } from "@sagong/orchestrator/parts";
 
@@ -44,11 +45,12 @@ export function readTarget(choice: DoctorTargetOptions): DoctorTarget {
     const process = clusterProcess(dataDir);
     const container = readContainerRecord(dataDir);
     const recorded = recordedMembers(dataDir);
+    const record = readRecord(dataDir);
+    const kind = network ?? (record && (record.network?.kind ?? "host"));
     return {
       dataDir,
-      network:
-        network ??
-        (recorded === undefined ? undefined : (recordedNetwork(dataDir)?.kind ?? "host")),
+      network: kind,
+      refusesImages: network === undefined && kind === "host" && !isNetworkChosen(record),
       runtime: given.runtime,
       portOffset: portOffset ?? lastPortOffset(dataDir),
       members: recorded ?? given.members,

@@ -52,7 +52,7 @@ interface Flags extends RuntimeFlags {
   readonly nodeIp?: readonly string[];
   readonly port: number;
   readonly podCidr: string;
-  readonly network: "host" | "pods";
+  readonly network?: "host" | "pods";
   readonly encrypt?: boolean;
   readonly cniConfDir: string;
   readonly cniBinDir: readonly string[];
@@ -129,10 +129,8 @@ function declareFlags(io: Io): Program {
     .addOption(
       new Option(
         "--network <kind>",
-        "host: pods share this machine's network; pods: each pod has its own network, with an address that the cluster assigns (Linux, root)",
-      )
-        .choices(["host", "pods"])
-        .default("host"),
+        "host: pods share this machine's network; pods: each pod has its own network, with an address that the cluster assigns (Linux, root) (default: this machine's network, and no container from an image runs)",
+      ).choices(["host", "pods"]),
     )
     .option(
       "--encrypt",
@@ -226,7 +224,7 @@ async function start(
 ): Promise<RunningDaemon> {
   if (flags.encrypt && flags.network !== "pods")
     throw new Error(
-      `Cannot use --encrypt with --network ${flags.network}: expected --network pods`,
+      `Cannot use --encrypt with --network ${flags.network ?? "host"}: expected --network pods`,
     );
   const eviction = evictionOf(flags);
   const imageVerification = checkVerification({
@@ -270,6 +268,7 @@ async function start(
       ...(hasPodNetworks
         ? { network: { hasRoutes: !readNetworkList(confDir), encrypt: flags.encrypt } }
         : { podCidr, apiServer: { host: server.hostname, port: Number(server.port || 443) } }),
+      refusesImages: flags.network === undefined,
       clusterDns: flags.clusterDns,
       clusterDomain: flags.clusterDomain,
       maxPods: flags.maxPods,

@@ -10,12 +10,7 @@ import {
   sourceCommand,
   type Style,
 } from "@sagong/base/terminal";
-import {
-  findRunc,
-  hasRootlessCgroups,
-  hasSubordinateIds,
-  whyOciUnavailable,
-} from "@sagong/node/runtime";
+import { findRunc, hasRootlessCgroups, whyOciUnavailable } from "@sagong/node/runtime";
 import {
   addressOnMachine,
   type ClusterLayout,
@@ -24,7 +19,6 @@ import {
   missingForImages,
   OWN_ADDRESS,
   PODS_NEED_WSL,
-  privilegedPortCommand,
 } from "@sagong/orchestrator/parts";
 
 export interface StartSummary {
@@ -32,11 +26,13 @@ export interface StartSummary {
   readonly isSingle: boolean;
   /** Address of the web console. Undefined if the output is no terminal. */
   readonly address: string | undefined;
+  /** Lines that say what works and how to add the rest. Empty if everything works. */
+  readonly missing: readonly string[];
 }
 
 export function startSummary(
   layout: ClusterLayout,
-  { seconds, isSingle, address }: StartSummary,
+  { seconds, isSingle, address, missing }: StartSummary,
   { env, style = PLAIN }: Pick<Io, "env" | "style">,
 ): string {
   const { command, dim, good, strong } = style;
@@ -52,7 +48,7 @@ ${strong(good("The cluster is ready"))} after ${seconds.toFixed(1)} s.
   ${dim("containers")}   ${containersText(layout, isSingle)}${simulatedNodesText(layout, style)}${joinHint(layout, style)}
   ${dim("KUBECONFIG")}   ${layout.kubeconfig}
   ${dim("logs")}         ${layout.logDir}${address === undefined ? "" : `\n  ${dim("web console")}  ${command(address)}`}
-
+${missing.length === 0 ? "" : `\n${rewriteCommandHints(missing.join("\n"), env)}\n`}
 ${strong("Try:")}
   ${command(sourceCommand(layout.dataDir))}
   ${command("etcdctl put greeting hello && etcdctl get greeting")}
@@ -72,14 +68,7 @@ function servicesText(layout: ClusterLayout): string {
   if (proxyMode === "none") return "do not answer (--proxy-mode none)";
   if (layout.isInNamespace)
     return `${serviceIps} for pods; node ports and host ports on localhost (${proxyMode} proxy)`;
-  return `${serviceIps}, node ports on localhost (${proxyMode} proxy)${missingRoutesHint(layout)}${privilegedPortsHint(layout)}`;
-}
-
-/** Hint for users without root: most services use port 80, which needs privileges. */
-function privilegedPortsHint({ proxyMode }: ClusterLayout): string {
-  const command = proxyMode === "userspace" ? privilegedPortCommand() : undefined;
-  if (command === undefined) return "";
-  return `\n               Without root they do not answer at ports below 1024, such as 80. To open\n               ports from 80 on, as root: ${command}`;
+  return `${serviceIps}, node ports on localhost (${proxyMode} proxy)${missingRoutesHint(layout)}`;
 }
 
 /**
@@ -100,32 +89,15 @@ function missingRoutesHint({
   return `\n               This machine has no route to some; its own programs reach them after${commands.join("")}`;
 }
 
-/** Names the container runtime in use, and says how to switch to the other runtime. */
 function containersText(layout: ClusterLayout, isSingle: boolean): string {
   if (IS_WINDOWS) return `none; ${PODS_NEED_WSL}`;
   const { kind, endpoint, hostProcesses } = layout.containerRuntime;
+  if (kind === "process") return "processes of this machine";
+  if (layout.refusesImages || (kind !== "cri" && missingForImages({ isSingle }) !== undefined))
+    return "none from images; see below";
   if (kind === "cri") return `from their images, by ${endpoint ?? "containerd"}`;
-  const obstacle = kind === "process" ? undefined : missingForImages({ isSingle });
-  if (hostProcesses === "never") {
-    if (obstacle !== undefined)
-      return `none can run (--host-processes=never); to run images: ${obstacle}`;
-    return `only from their images, by ${basename(findRunc() ?? "runc")}${rootlessLimitsText(layout)}`;
-  }
-  if (obstacle !== undefined) return `only the image "host" runs; to run images: ${obstacle}`;
-  return kind === "process"
-    ? "processes of this machine (from their images: --container-runtime=oci)"
-    : `from their images, by ${basename(findRunc() ?? "runc")} (as processes: --container-runtime=process)${rootlessLimitsText(layout)}`;
-}
-
-/** Lists what images cannot do without root, in a user namespace. */
-function rootlessLimitsText({ isInNamespace }: ClusterLayout): string {
-  if (whyOciUnavailable() === undefined) return "";
-  const limits = [
-    ...(hasRootlessCgroups() ? [] : ["no limits of CPU and memory"]),
-    ...(isInNamespace ? [] : ["no ports below 1024"]),
-    ...(hasSubordinateIds() ? [] : ["no users but root (install uidmap)"]),
-  ];
-  return limits.length === 0 ? "" : `\n               Without root: ${limits.join(", ")}`;
+  const hasLimits = whyOciUnavailable() === undefined || hasRootlessCgroups();
+  return `${hostProcesses === "never" ? "only " : ""}from their images, by ${basename(findRunc() ?? "runc")}${hasLimits ? "" : ", without limits of CPU and memory"}`;
 }
 
 function simulatedNodesText({ simulatedNodes, nodes }: ClusterLayout, { dim }: Style): string {
@@ -141,6 +113,6 @@ function joinHint(
 ): string {
   if (podIps === undefined || isInNamespace) return "";
   if (address === OWN_ADDRESS)
-    return `\n  ${dim("more nodes")}   none, because this machine has no default route; to let others join, set --advertise-address`;
+    return `\n  ${dim("more nodes")}   none; to let other machines join, start with --advertise-address`;
   return `\n  ${dim("more nodes")}   from machines that reach ${address}: ${command("sagong token create --print-join-command")}`;
 }

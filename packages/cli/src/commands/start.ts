@@ -5,11 +5,11 @@ import { CLUSTER_FOLDER, EXIT_USAGE, type Io, printError } from "@sagong/base/te
 import { loadBridgeFilterWithoutRoot } from "@sagong/node";
 import { chooseContainer, type ContainerFlags } from "@sagong/orchestrator/in-container";
 import {
+  addClusterAddress,
   applyPublicPorts,
   checkClusterOptions,
   checkLimits,
-  checkNamespaceFlags,
-  checkPodNetworks,
+  chooseNetwork,
   chooseNodes,
   claimAddresses,
   claimDataDir,
@@ -19,6 +19,7 @@ import {
   type ClusterOptions,
   type CommandContext,
   commandContext,
+  describeMissingFeatures,
   findStoppingProcess,
   hasRun,
   isRunning,
@@ -28,7 +29,7 @@ import {
   NETWORK_KINDS,
   type NetworkKind,
   OWN_ADDRESS,
-  type Progress,
+  privilegedPortCommand,
   PROXY_MODES,
   readNodeCount,
   recordedMembers,
@@ -201,17 +202,26 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       );
     }
     checkLimits({ isSingle, members });
-    if (restoreFrom !== undefined)
-      await restoreNewCluster(restoreFrom, { ...options, networkKind }, io);
+    const choose = () => chooseNetwork({ ...options, network: networkKind, isSingle });
+    if (restoreFrom !== undefined) {
+      const { kind, isChosen } = choose();
+      const claim = { ...options, networkKind: kind, isNetworkChosen: isChosen };
+      await restoreNewCluster(restoreFrom, claim, io);
+    }
     const chosenNodes = chooseNodes(rest.nodes ?? readNodeCount(dataDir), simulatedNodes);
-    const kind = networkKind ?? recordedNetwork(options.dataDir)?.kind;
+    const network = choose(); // A backup brings its own network.
+    const { kind, isChosen } = network;
     if (kind !== "pods" && options.advertiseAddress !== undefined)
       throw new ClusterError(ADDRESS_NEEDS_POD_NETWORK);
     requireImages(runtimeChoice(rest), { isSingle });
     if (rest.ingressEngine === "haproxy") progress.say(HAPROXY_NOTE);
     const isInNamespace = kind === "pods" && needsUserNamespace();
-    if (isInNamespace) checkNamespaceFlags({ ...options, single: isSingle });
-    const outerAddress = kind === "pods" ? hostAddressForPods(options, progress) : undefined;
+    const missing = () =>
+      chosenNodes.nodes === 0
+        ? []
+        : describeMissingFeatures({ network, runtime: runtimeChoice(rest), isSingle });
+    // Checked before anything is created, so that a refused start leaves nothing behind.
+    const outerAddress = options.advertiseAddress && machineAddress(options.advertiseAddress);
     if (detach && isRunning(dataDir)) {
       const given = clusterFlags(program, true);
       const required = Object.fromEntries(
@@ -225,10 +235,16 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const waits = `Waiting for process ${leaving}, which is stopping the cluster on ${dataDir}`;
       await progress.step(waits, () => waitForRelease(dataDir, { clock, signal: io.signal }));
     }
-    const release = await claimDataDir({ ...options, networkKind });
+    const release = await claimDataDir({
+      ...options,
+      networkKind: kind,
+      isNetworkChosen: isChosen,
+    });
     if (detach) {
       release(); // The detached process claims the folder for itself.
-      return startDetached({ args: withoutRestoreFlag(args), dataDir }, context);
+      await startDetached({ args: withoutRestoreFlag(args), dataDir }, context);
+      for (const line of missing()) progress.say(line);
+      return;
     }
     let console: OnDemandConsole | undefined;
     let releaseAddresses: (() => void) | undefined;
@@ -250,6 +266,8 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           ...chosenNodes,
           network: recordedNetwork(options.dataDir),
           advertiseAddress,
+          refusesImages: kind === "host" && !isChosen,
+          lacksLowPorts: kind === "host" && privilegedPortCommand() !== undefined,
           isInNamespace,
           masqueradesAll,
           hasRun: hasRun(options.dataDir),
@@ -258,18 +276,19 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
         const summary = async (seconds: number): Promise<string> => {
           console ??= await offerConsole(layout, portOffset, context);
           const address = console?.address;
-          return startSummary(layout, { seconds, isSingle, address }, io);
+          return startSummary(layout, { seconds, isSingle, address, missing: missing() }, io);
         };
         return runCluster(
           { layout, apiServer, start, flags: clusterFlags(program), summary, awaitRestart },
           { ...context, startedMs: sinceMs },
         );
       };
-      if (kind === "pods" && outerAddress === undefined) {
-        await restartOnAddressChange(dataDir, { clock, startedMs }, runAt);
-      } else {
-        await runAt(outerAddress, { sinceMs: startedMs });
-      }
+      const timing = { sinceMs: startedMs };
+      if (kind === "host" || outerAddress) await runAt(outerAddress, timing);
+      else if (isInNamespace) await runAt(OWN_ADDRESS, timing);
+      // Only a cluster that other machines may join listens at the machine's address.
+      else if (isChosen) await restartOnAddressChange(dataDir, { clock, startedMs }, runAt);
+      else await runAt(await addClusterAddress(dataDir), timing);
     } finally {
       await console?.close();
       releaseAddresses?.();
@@ -310,18 +329,18 @@ function declareFlags(io: Io): Program {
     .addOption(
       new Option(
         "--network <kind>",
-        "host: pods share this machine's network; pods: each pod has its own network and address (Linux); you choose it at the first start (default: host)",
+        "pods: each pod has its own network (Linux), and other machines may join; host: pods share this machine's network, so other computers reach them and network policies do not apply; the cluster remembers it (default: pod networks for this machine alone; where that is impossible, no container from an image runs)",
       ).choices(NETWORK_KINDS),
     )
     .option(
       "--advertise-address <ip>",
-      "with --network pods: address at which pods and joining machines reach this machine (default: the address of the default route, or one for this machine alone)",
+      "address at which pods and joining machines reach this machine (default: one for this machine alone; with --network pods, that of the default route)",
       parseIpAddress,
     )
     .addOption(
       new Option(
         "--proxy-mode <mode>",
-        "how services reach pods: through a process (userspace), the kernel's packet filter (nftables; Linux, root), or not at all (none) (default: userspace; nftables with --network pods)",
+        "how services reach pods: through a process (userspace), the kernel's packet filter (nftables; Linux, root), or not at all (none) (default: nftables with pod networks, otherwise userspace)",
       ).choices(PROXY_MODES),
     )
     .addOption(ingressEngineOption())
@@ -366,18 +385,4 @@ async function offerConsole(
     progress.say(`There is no address for the web console: ${errorText(error)}`);
     return undefined;
   }
-}
-
-/**
- * The address at which pods reach this machine. Undefined means the address of the machine's
- * default route. Checks the machine before anything is created, so that a refused start leaves
- * nothing behind.
- */
-function hostAddressForPods(
-  { advertiseAddress }: ClusterOptions,
-  progress: Progress,
-): string | undefined {
-  for (const limit of checkPodNetworks()) progress.say(limit);
-  if (needsUserNamespace()) return OWN_ADDRESS;
-  return advertiseAddress === undefined ? undefined : machineAddress(advertiseAddress);
 }

@@ -24,6 +24,8 @@ export interface DoctorTarget {
   readonly dataDir: string;
   /** Undefined if neither a flag nor the folder names it. */
   readonly network: "host" | "pods" | undefined;
+  /** Whether the cluster has this machine's network without the user's choice. It then runs no images. */
+  readonly refusesImages?: boolean | undefined;
   readonly runtime: RequestedRuntime;
   readonly portOffset: number;
   readonly members: number;

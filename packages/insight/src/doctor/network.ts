@@ -77,7 +77,7 @@ export function diagnosePorts(
   { target, machine }: { readonly target: DoctorTarget; readonly machine: MachineFacts },
 ): readonly Finding[] {
   const low =
-    "This user may not listen at low ports, so neither DNS nor services at such ports answer pods. A new cluster with --network pods needs no setting";
+    "This user may not listen at low ports, so services have no names and no ports below 1024. Start the cluster again after the fix. Pod networks need no setting";
   const lowPorts =
     lowPortsFix === undefined
       ? []

@@ -347,7 +347,7 @@ it("reports that running pods have old variables, and suggests restart-on-change
 });
 
 it.each([
-  ["A pod cannot reach the service kubernetes at 127.64.128.1: ECONNREFUSED", []],
+  ["A pod cannot reach the service kubernetes at 127.64.128.1: ECONNREFUSED", ["node/laptop"]],
   ["A pod cannot reach the service kubernetes at 10.96.0.1: ETIMEDOUT", ["node/laptop"]],
 ])("after the pod check reports %j, the incidents are %j", (message, expected) => {
   const conditions = [

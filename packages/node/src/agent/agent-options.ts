@@ -33,6 +33,8 @@ export interface NodeAgentOptions extends KeptLogOptions {
   readonly podCidr?: string;
   /** Set if pods have their own networks. If undefined, they share the machine's network. */
   readonly network?: Pick<NodeNetworkOptions, "hasRoutes" | "encrypt"> | undefined;
+  /** Whether containers from images must wait, because the user has not accepted the machine's network. */
+  readonly refusesImages?: boolean | undefined;
   readonly labels?: Readonly<Record<string, string>>;
   readonly maxPods?: number;
   /** Host and port of the API server for the pods' variables KUBERNETES_SERVICE_HOST and _PORT. */

@@ -13,7 +13,7 @@ import { lockDataDir } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
 import type { LocalVolumes } from "./own-volumes.js";
 import { clusterLayout, nodeFolder } from "../layout/layout.js";
-import { readRecord, writeRecord } from "../layout/cluster-record.js";
+import { isNetworkChosen, readRecord, writeRecord } from "../layout/cluster-record.js";
 import type { NetworkRecord } from "../layout/network.js";
 import { restoredNetwork } from "../layout/network-of-store.js";
 import { ClusterError } from "../layout/options.js";
@@ -90,9 +90,11 @@ export async function replaceMemberData(
     await syncFolder(dataDir);
     for (const folder of folders) await renamePath(restoredFolder(folder), folder);
     await syncFolder(dataDir);
+    const restored = restoredNetwork(record.network, network);
     writeRecord(dataDir, {
       ...record,
-      network: restoredNetwork(record.network, network),
+      network: restored,
+      isNetworkChosen: restored?.kind === record.network?.kind && isNetworkChosen(record),
       hasRun: true,
     });
     return { moved, volumes };

@@ -16,6 +16,8 @@ export type DataDirClaim = Pick<ClusterOptions, "dataDir" | "members" | "refillM
   readonly portOffset?: number;
   /** Default: the folder's existing network kind, or `host` for a new cluster. */
   readonly networkKind?: NetworkKind | undefined;
+  /** Whether the user has named `networkKind`. Default: as recorded. */
+  readonly isNetworkChosen?: boolean | undefined;
   /** Set only if the control plane spans several machines. */
   readonly machine?: MachineRecord | undefined;
 };
@@ -25,7 +27,8 @@ export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim)
   const { dataDir, members, refillMembers = false } = options;
   checkMachine(record, options);
   const { kind } = record.network ?? legacyNetwork(0);
-  if ((options.networkKind ?? kind) !== kind) {
+  // A cluster that has never run has given no address to a service yet.
+  if (record.hasRun !== false && (options.networkKind ?? kind) !== kind) {
     throw new ClusterError(
       `Cannot start with --network ${options.networkKind} on ${dataDir}: it contains a cluster with --network ${kind}; ` +
         "use that, choose another --data-dir, or move the folder aside to create a new cluster",

@@ -67,6 +67,7 @@ describe("claimDataDir()", () => {
       podIps: "10.244.0.0/16,fd00:244::/48",
     });
     (await claimDataDir(options(1)))();
+    recordSuccessfulStart(dataDir, 1);
     await expect(claimDataDir({ ...options(1), networkKind: "host" })).rejects.toThrow(
       "it contains a cluster with --network pods; use that",
     );

@@ -27,8 +27,11 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       checkClusterRecord(record, options);
       // The first start may have failed because its ports were in use, and this start uses other
       // ports.
-      if (record.hasRun === false && !record.machine)
-        writeRecord(dataDir, { ...record, network: newNetwork(options, record.network?.kind) });
+      const isNew = record.hasRun === false && !record.machine;
+      const network = isNew ? newNetwork(options, record.network?.kind) : record.network;
+      const { isNetworkChosen = record.isNetworkChosen } = options;
+      if (isNew || isNetworkChosen !== record.isNetworkChosen)
+        writeRecord(dataDir, { ...record, network, isNetworkChosen });
     } else {
       const others = listUnexpectedEntries(dataDir).filter((name) => !name.startsWith(LOCK));
       if (others.length > 0) {
@@ -42,6 +45,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
         members,
         hasRun: false,
         network,
+        isNetworkChosen: options.isNetworkChosen,
         machine: options.machine,
       });
     }

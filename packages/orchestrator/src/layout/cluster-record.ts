@@ -19,6 +19,8 @@ export interface ClusterRecord {
   readonly hasRun?: boolean | undefined;
   /** Missing in records of version 0.1.0. */
   readonly network?: NetworkRecord | undefined;
+  /** Whether the user has named the network with `--network`. Missing in records up to version 0.3.0. */
+  readonly isNetworkChosen?: boolean | undefined;
   /** Undefined if the whole control plane is on this machine. */
   readonly machine?: MachineRecord | undefined;
   /** Whether the ingress answers at ports 80 and 443 of the machine. */
@@ -71,11 +73,23 @@ export function parseRecord(text: string): ClusterRecord | undefined {
   const hasRun = "hasRun" in value ? value["hasRun"] === true : undefined;
   const network = "network" in value ? readNetwork(value["network"]) : undefined;
   if ("network" in value && network === undefined) return undefined;
+  const isNetworkChosen =
+    "isNetworkChosen" in value ? value["isNetworkChosen"] === true : undefined;
   const machine = "machine" in value ? readMachine(value["machine"]) : undefined;
   if ("machine" in value && machine === undefined) return undefined;
   const publicPorts = value["publicPorts"] === true || undefined;
   if (simulatedNodes !== undefined && !isSimulatedNodeSettings(simulatedNodes)) return undefined;
-  return { format, members, nodes, hasRun, network, machine, publicPorts, simulatedNodes };
+  return {
+    format,
+    members,
+    nodes,
+    hasRun,
+    network,
+    isNetworkChosen,
+    machine,
+    publicPorts,
+    simulatedNodes,
+  };
 }
 
 /** Records a successful start. Call it only when all members serve, so that a refused start changes nothing. */
@@ -129,4 +143,9 @@ export function readNodeCount(dataDir: string): number | undefined {
 /** Address ranges of the cluster in the folder; undefined if the record is older than this field. */
 export function recordedNetwork(dataDir: string): NetworkRecord | undefined {
   return readRecord(dataDir)?.network;
+}
+
+/** Whether the user has named the cluster's network. Up to version 0.3.0, `host` was the default. */
+export function isNetworkChosen(record: ClusterRecord | undefined): boolean {
+  return record?.isNetworkChosen ?? record?.network?.kind === "pods";
 }

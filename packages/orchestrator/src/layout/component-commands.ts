@@ -357,7 +357,7 @@ function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
     `--port=${node.port}`,
     ...(node.podCidr === undefined
       ? ["--network=pods", `--cni-conf-dir=${cniConfDir(node)}`]
-      : [`--pod-cidr=${node.podCidr}`]),
+      : [`--pod-cidr=${node.podCidr}`, ...(layout.refusesImages ? [] : ["--network=host"])]),
     ...(layout.podDns === undefined ? [] : [`--cluster-dns=${layout.podDns}`]),
     ...(layout.protection?.encrypt ? ["--encrypt"] : []),
     `--shutdown-grace-period=${POD_SHUTDOWN_MS}ms`,

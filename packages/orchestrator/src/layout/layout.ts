@@ -109,6 +109,8 @@ export interface ClusterLayout {
   readonly isInNamespace?: boolean | undefined;
   /** Range from which nodes get their pod ranges. Undefined if pods share this machine's network. */
   readonly podIps: string | undefined;
+  /** See `ClusterOptions`. */
+  readonly refusesImages?: boolean | undefined;
   /** Address pool for services of type LoadBalancer. */
   readonly loadBalancerIps: string;
   readonly proxyMode: ProxyMode;
@@ -175,7 +177,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     ...ports,
     metricsHost: HOST,
     dnsServiceIp: dnsIp,
-    podDns: podsReachServices(network) ? dnsIp : undefined,
+    podDns: podsReachServices(network) && !options.lacksLowPorts ? dnsIp : undefined,
     apiUrl: `https://${HOST}:${apiPort}`,
     objectUrl: `https://${HOST}:${objectPort}`,
     nodes: Array.from({ length: options.nodes }, (_, i) => ({
@@ -189,9 +191,10 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     isInNamespace: options.isInNamespace,
     masqueradesAll: options.masqueradesAll,
     podIps: network.podIps,
+    refusesImages: options.refusesImages,
     serviceIps: network.serviceIps,
     loadBalancerIps: network.loadBalancerIps,
-    // Change the machine's packet filter only if the user chose a network that needs it.
+    // Change the machine's packet filter only for a network that needs it.
     proxyMode: options.proxyMode ?? (network.kind === "host" ? "userspace" : "nftables"),
   };
 }

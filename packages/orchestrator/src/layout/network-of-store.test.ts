@@ -33,6 +33,7 @@ it("restoredNetwork() replaces a folder's network only if the service addresses 
   expect(restoredNetwork(hostNetwork(0), hostNetwork(7))).toEqual(hostNetwork(7));
   expect(restoredNetwork(hostNetwork(0), undefined)).toEqual(hostNetwork(0));
   // A folder of version 0.1.0, with and without a network in its record.
+  expect(restoredNetwork(podNetwork(0), legacyNetwork(5))).toEqual(legacyNetwork(5));
   expect(restoredNetwork(undefined, podNetwork(0))).toBeUndefined();
   expect(restoredNetwork(legacyNetwork(5), podNetwork(0))).toEqual(legacyNetwork(5));
 });

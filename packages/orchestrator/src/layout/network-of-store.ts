@@ -55,6 +55,8 @@ export function restoredNetwork(
   own: NetworkRecord | undefined,
   found: NetworkRecord | undefined,
 ): NetworkRecord | undefined {
+  // A backup of version 0.1.0 has the addresses of `pods`, but its nodes have loopback ranges.
+  if (own?.kind === "pods" && found?.kind === "host") return found;
   const { serviceIps } = own ?? legacyNetwork(0);
   const isSame = !found || dnsServiceIp(found.serviceIps) === dnsServiceIp(serviceIps);
   return isSame ? own : found;

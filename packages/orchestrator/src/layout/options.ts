@@ -31,6 +31,10 @@ export interface ClusterOptions {
   readonly proxyMode?: ProxyMode | undefined;
   /** The network that the folder was created with; undefined for folders of version 0.1.0. */
   readonly network?: NetworkRecord | undefined;
+  /** Whether nodes run no container, because pods have no networks and the user has not accepted that. */
+  readonly refusesImages?: boolean | undefined;
+  /** Whether this user may not listen at port 53. Pods on this machine's network then use its DNS servers. */
+  readonly lacksLowPorts?: boolean | undefined;
   /** The address at which pods that have their own network reach this machine. */
   readonly advertiseAddress?: string | undefined;
   /**

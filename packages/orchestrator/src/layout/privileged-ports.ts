@@ -1,7 +1,8 @@
 /** Checks whether this process may listen on ports that are reserved for root. */
 import { readFileSync } from "node:fs";
 
-const HTTP_PORT = 80;
+/** The lowest service port that exists in every cluster. */
+const DNS_PORT = 53;
 /**
  * First of 1,024 substitute ports, which few programs use. Node ports and the ports of outgoing
  * connections are higher.
@@ -11,18 +12,17 @@ const SUBSTITUTES_FROM = 28_000;
 const BIND_SERVICE = 1n << 10n;
 
 /**
- * Returns the command that allows services to listen on `port`. Returns undefined if they already
+ * Returns the command that allows services to listen on low ports. Returns undefined if they already
  * have permission, or if the system is not Linux.
  */
 export function privilegedPortCommand(
   read: (path: string) => string = readText,
-  port: number = HTTP_PORT,
 ): string | undefined {
   const first = Number.parseInt(read("/proc/sys/net/ipv4/ip_unprivileged_port_start"), 10);
   const rights = /^CapEff:\s*([0-9a-f]+)$/m.exec(read("/proc/self/status"))?.[1];
-  if (!(first > port) || rights === undefined) return undefined;
+  if (!(first > DNS_PORT) || rights === undefined) return undefined;
   if ((BigInt(`0x${rights}`) & BIND_SERVICE) !== 0n) return undefined;
-  return `sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`;
+  return `sysctl -w net.ipv4.ip_unprivileged_port_start=${DNS_PORT}`;
 }
 
 /**

@@ -26,7 +26,9 @@ async function requireLowPorts({ isInNamespace }: ClusterLayout): Promise<void> 
   const refusal = "Cannot open ports 80 and 443 (--public-ports)";
   const advice = "start as root, or with --no-public-ports";
   if (isInNamespace)
-    throw new ClusterError(`${refusal}: with --network=pods this needs root; ${advice}`);
+    throw new ClusterError(
+      `${refusal}: with pod networks this needs root; ${advice}, or create the cluster with --network=host`,
+    );
   try {
     await isPortFree(80); // A port in use only causes a warning.
   } catch (error) {

@@ -1,36 +1,93 @@
 /**
- * Gives an address to a machine that has no network connection. Pods with their own networks reach
+ * Gives an address to a cluster that no other machine joins. Pods with their own networks reach
  * the cluster at this address. They cannot use a loopback address, which leads to the pod itself.
  */
 import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
+import { BRIDGE_PREFIX } from "@sagong/node/runtime";
+import { recordedNetwork } from "../layout/cluster-record.js";
 
-/** Reserved for documentation (RFC 5737), so no other host uses it. Several interfaces may have it. */
-export const OWN_ADDRESS = "192.0.2.1";
+/**
+ * Reserved for network tests (RFC 2544), so no other host uses it. Several interfaces may have it.
+ * The ranges for documentation would not do: some virtual machines have their router there.
+ */
+export const OWN_ADDRESS = "198.19.254.1";
 /** The kernel allows 15 characters in the name of an interface. */
 const MARK_LENGTH = 7;
+const FORWARDING = {
+  ipv4: "/proc/sys/net/ipv4/ip_forward",
+  ipv6: "/proc/sys/net/ipv6/conf/all/forwarding",
+};
 
-/** Adds the address for the cluster in `dataDir`, and resolves with it. */
+/** Adds the address for the cluster in `dataDir`, closes the cluster to other computers, and resolves with the address. */
 export async function addClusterAddress(dataDir: string): Promise<string> {
   await removeClusterAddress(dataDir); // A killed cluster has left it.
-  const { runTool } = await import("@sagong/network/nftables"); // Rarely needed.
-  const [name, end] = linkNames(dataDir);
+  const { Nftables, runTool } = await import("@sagong/network/nftables"); // Only root needs it.
+  const { link, end, table } = namesOf(dataDir);
   // Use a veth pair: it counts as running, but a single interface without a device does not.
-  await runTool("ip", ["link", "add", name, "up", "type", "veth", "peer", "name", end]);
+  await runTool("ip", ["link", "add", link, "up", "type", "veth", "peer", "name", end]);
   await runTool("ip", ["link", "set", end, "up"]);
-  await runTool("ip", ["address", "add", `${OWN_ADDRESS}/32`, "dev", name]);
+  await runTool("ip", ["address", "add", `${OWN_ADDRESS}/32`, "dev", link]);
+  const { podIps, serviceIps } = recordedNetwork(dataDir) ?? {};
+  const ranges = [podIps, serviceIps].flatMap((all) => all?.split(",") ?? []);
+  await new Nftables().run(strangerRules(table, [OWN_ADDRESS, ...ranges]) + transitRules());
   return OWN_ADDRESS;
 }
 
-/** Removes the address. Does nothing if the cluster in `dataDir` has none. */
+/** Removes the address and its rules. Does nothing if the cluster in `dataDir` has none. */
 export async function removeClusterAddress(dataDir: string): Promise<void> {
-  const [name] = linkNames(dataDir);
-  if (!networkInterfaces()[name]) return;
-  const { runTool } = await import("@sagong/network/nftables");
-  await runTool("ip", ["link", "delete", name]);
+  const { link, table } = namesOf(dataDir);
+  if (!networkInterfaces()[link]) return;
+  const { Nftables, runTool } = await import("@sagong/network/nftables");
+  await new Nftables().run(`table inet ${table}\ndelete table inet ${table}\n`);
+  await runTool("ip", ["link", "delete", link]);
 }
 
-function linkNames(dataDir: string): readonly [name: string, end: string] {
+/**
+ * A computer in the same network could add a route to these addresses. The rules come before the
+ * translation of addresses, so node ports, host ports and replies still pass.
+ */
+function strangerRules(table: string, addresses: readonly string[]): string {
+  const rules = addresses.map((one) => `${one.includes(":") ? "ip6" : "ip"} daddr ${one} drop`);
+  return `table inet ${table} {
+  chain strangers {
+    type filter hook prerouting priority raw
+    iifname "lo" accept
+    iifname "${BRIDGE_PREFIX}*" accept
+    ${rules.join("\n    ")}
+  }
+}
+`;
+}
+
+/**
+ * Pods need forwarding, which the CNI plug-ins turn on for the whole machine. A machine that did not
+ * forward must not become a router for its neighbours. Like that setting, the rules stay until a reboot.
+ */
+function transitRules(): string {
+  const families = Object.entries(FORWARDING).filter(
+    ([, path]) => existsSync(path) && readFileSync(path, "utf8").trim() === "0",
+  );
+  const rules = Object.keys(networkInterfaces())
+    .filter(
+      (name) => name !== "lo" && !name.startsWith(BRIDGE_PREFIX) && !name.startsWith("sagong-"),
+    )
+    .flatMap((name) => families.map(([family]) => `iifname "${name}" meta nfproto ${family} drop`));
+  if (rules.length === 0) return "";
+  return `table inet sagong_no_transit {
+  chain forward {
+    type filter hook forward priority filter
+    ct state established,related accept
+    ct status dnat accept
+    oifname "${BRIDGE_PREFIX}*" accept
+    ${rules.join("\n    ")}
+  }
+}
+`;
+}
+
+function namesOf(dataDir: string): Readonly<Record<"link" | "end" | "table", string>> {
   const mark = createHash("sha256").update(dataDir).digest("hex").slice(0, MARK_LENGTH);
-  return [`sagong-${mark}a`, `sagong-${mark}b`];
+  return { link: `sagong-${mark}a`, end: `sagong-${mark}b`, table: `sagong_closed_${mark}` };
 }

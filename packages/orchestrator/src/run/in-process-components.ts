@@ -151,6 +151,7 @@ export async function runNode(
           }
         : {
             podCidr: node.podCidr,
+            refusesImages: layout.refusesImages,
             apiServer: { host: HOST, port: Number(new URL(api.url).port) },
           }),
       clusterDns: layout.podDns === undefined ? undefined : [layout.podDns],

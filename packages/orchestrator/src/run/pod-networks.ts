@@ -1,20 +1,33 @@
-/** Checks whether this user can give pods networks of their own, with or without root. */
+/** Chooses a cluster's network. Pods get networks of their own where possible, with or without root. */
 import { IS_LINUX } from "@sagong/base/real";
 import {
   CNI_BIN_DIRS,
   formatProblems,
-  requirePodNetworks,
-  type RootlessProblem,
+  whyNoPodNetworks,
   findRootlessProblems,
 } from "@sagong/node/runtime";
-import { ClusterError } from "../layout/options.js";
+import { isNetworkChosen, readRecord } from "../layout/cluster-record.js";
+import type { NetworkKind } from "../layout/network.js";
+import { ClusterError, type ClusterOptions } from "../layout/options.js";
+
+/** The flags of `sagong start` that do not work in a cluster's namespace. */
+interface NetworkFlags extends Pick<ClusterOptions, "advertiseAddress" | "containerRuntime"> {
+  readonly isSingle?: boolean | undefined;
+}
+
+export interface NetworkRequest extends NetworkFlags {
+  readonly dataDir: string;
+  /** The value of `--network`. */
+  readonly network?: NetworkKind | undefined;
+}
+
+export interface NetworkChoice {
+  readonly kind: NetworkKind;
+  /** Whether the user has named the kind, now or at an earlier start. */
+  readonly isChosen: boolean;
+}
 
 const CANNOT = "Cannot give pods networks of their own (--network=pods)";
-
-const LIMITS = {
-  outside: "Pods cannot reach other machines, and nodes cannot pull their images",
-  users: "Containers can only run as their root, so images such as postgres and nginx will fail",
-} as const;
 
 /** Whether a cluster with pod networks must run in a namespace, because its user is not root. */
 export function needsUserNamespace(): boolean {
@@ -22,35 +35,39 @@ export function needsUserNamespace(): boolean {
 }
 
 /**
- * If pods cannot have their own networks, throws an error that names the cause and the fix.
- * Otherwise returns a sentence for each feature that the pods will lack.
+ * Chooses the network of the cluster in a folder. A cluster that has run keeps its network. A new one
+ * gets pod networks if this machine can arrange them. Throws `ClusterError` if the cluster needs pod
+ * networks and cannot have them.
  */
-export function checkPodNetworks(): readonly string[] {
-  if (!needsUserNamespace()) {
-    requirePodNetworks({ binDirs: CNI_BIN_DIRS });
-    return [];
-  }
-  const obstacles = findRootlessProblems();
-  // List all obstacles, so that the user can fix them with one command.
-  if (obstacles.some(({ blocks }) => blocks === "networks"))
-    throw new ClusterError(`${CANNOT}: ${formatProblems(obstacles)}`);
-  return Object.entries(LIMITS).flatMap(([feature, limit]) => {
-    const causes: readonly RootlessProblem[] = obstacles.filter(({ blocks }) => blocks === feature);
-    return causes.length === 0 ? [] : `${limit}: ${formatProblems(causes)}`;
-  });
+export function chooseNetwork(
+  request: NetworkRequest,
+  examine: typeof whyNoPodNetworksFor = whyNoPodNetworksFor,
+): NetworkChoice {
+  const record = readRecord(request.dataDir);
+  const wasChosen = isNetworkChosen(record);
+  const isFixed = record !== undefined && (record.hasRun !== false || wasChosen);
+  const kind = request.network ?? (isFixed ? (record.network?.kind ?? "host") : undefined);
+  const isChosen = request.network !== undefined || wasChosen;
+  if (kind === "host") return { kind, isChosen };
+  const obstacle = examine(request);
+  if (obstacle === undefined) return { kind: "pods", isChosen };
+  if (kind === undefined && request.advertiseAddress === undefined)
+    return { kind: "host", isChosen };
+  throw new ClusterError(`${CANNOT}: ${obstacle}`);
 }
 
-/** Throws `ClusterError` if a flag of `sagong start` does not work in the cluster's namespace. */
-export function checkNamespaceFlags(flags: {
-  readonly single: boolean;
-  readonly advertiseAddress?: string | undefined;
-  readonly containerRuntime?: { readonly kind: string } | undefined;
-}): void {
+/** The cause and the fix, if pods cannot have networks of their own. */
+export function whyNoPodNetworksFor(flags: NetworkFlags): string | undefined {
+  if (!needsUserNamespace()) return whyNoPodNetworks(CNI_BIN_DIRS);
   const refused = [
-    flags.single && "--single",
+    flags.isSingle === true && "--single",
     flags.advertiseAddress !== undefined && "--advertise-address",
     flags.containerRuntime?.kind === "cri" && "--container-runtime=cri",
   ].find((flag) => flag !== false);
-  if (refused === undefined) return;
-  throw new ClusterError(`${CANNOT} with ${refused}: this needs root; start without ${refused}`);
+  if (refused !== undefined) return `with ${refused} this needs root; start without ${refused}`;
+  const obstacles = findRootlessProblems();
+  // List all obstacles, so that the user can fix them with one command.
+  return obstacles.some(({ blocks }) => blocks === "networks")
+    ? formatProblems(obstacles)
+    : undefined;
 }

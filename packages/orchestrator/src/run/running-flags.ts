@@ -1,4 +1,6 @@
 import {
+  isNetworkChosen,
+  readRecord,
   recordedMembers,
   recordedNetwork,
   recordedSimulatedNodes,
@@ -32,7 +34,7 @@ export function ignoredFlagsWarning(dataDir: string, given: ClusterFlags): strin
 function runningFlags(dataDir: string): ClusterFlags {
   const recorded = {
     "--members": recordedMembers(dataDir),
-    "--network": recordedNetwork(dataDir)?.kind,
+    "--network": isNetworkChosen(readRecord(dataDir)) ? recordedNetwork(dataDir)?.kind : undefined,
     "--nodes": readNodeCount(dataDir),
     "--port-offset": lastPortOffset(dataDir),
     "--simulated-nodes": recordedSimulatedNodes(dataDir)?.count,

@@ -20,7 +20,7 @@ export const NETWORK_POLICY: KindDefinition<NetworkPolicy> = {
   subresources: [],
   unattended: {
     words:
-      "not enforced: pods that share their machine's network (other than with --network=pods) reach each other whatever a policy says",
+      "not enforced: pods that share their machine's network (--network=host) reach each other whatever a policy says",
     isAttendedBy: ({ spec }) => !spec?.podCIDR?.startsWith("127."),
   },
   storage: { folder: "networkpolicies" },

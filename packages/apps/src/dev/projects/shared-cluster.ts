@@ -15,7 +15,7 @@ import {
 import type { DevProject } from "../../project/load-project.js";
 import { listProjects, projectFile } from "../../project/project-records.js";
 import {
-  chooseNetwork,
+  checkNetwork,
   type DevCluster,
   openCluster,
   ignoredPortOffsetWarning,
@@ -83,13 +83,13 @@ function localClusterOpener(
 ): () => Promise<DevCluster> {
   const { dataDir } = options;
   const { clock, io, progress } = context;
-  const network = chooseNetwork(options, progress);
+  checkNetwork(options, progress);
   const open = (): Promise<DevCluster> => {
     // Another command may have started the cluster in the meantime, with other flags.
-    if (clusterProcess(dataDir)?.isReady) chooseNetwork(options, progress);
+    if (clusterProcess(dataDir)?.isReady) checkNetwork(options, progress);
     const ignored = ignoredPortOffsetWarning(options);
     if (ignored !== undefined) progress.say(ignored);
-    return openCluster({ ...options, network }, context);
+    return openCluster(options, context);
   };
   return async () =>
     clusterProcess(dataDir)?.isReady

@@ -1,5 +1,4 @@
 /** Finds out whether pods can have networks, what the firewall does with them, and which ports are in use. */
-import { errorText } from "@sagong/base";
 import type {
   DoctorTarget,
   FirewallFacts,
@@ -8,7 +7,7 @@ import type {
   PortFacts,
 } from "@sagong/insight/doctor";
 import { findFirewallBlocks } from "@sagong/node";
-import { CNI_BIN_DIRS, requirePodNetworks, findRootlessProblems } from "@sagong/node/runtime";
+import { CNI_BIN_DIRS, findRootlessProblems, whyNoPodNetworks } from "@sagong/node/runtime";
 import {
   type ClusterLayout,
   clusterLayout,
@@ -23,21 +22,15 @@ import {
 /** Two clusters never share a port if their offsets are different multiples of this step. */
 const OFFSET_STEP = 1_000;
 const OFFSET_MAX = 30_000;
-/** The lowest service port that exists in every cluster. */
-const DNS_PORT = 53;
 
 export function readPodNetworkFacts(machine: MachineFacts): PodNetworkFacts {
   if (!machine.mayMount) return { obstacles: machine.obstacles };
-  try {
-    requirePodNetworks({ binDirs: CNI_BIN_DIRS });
-    return { obstacles: [] };
-  } catch (error) {
-    // For root, the only obstacle is missing programs. The first obstacle names these programs for
-    // any user.
-    const fix = machine.install("containernetworking-plugins");
-    const [first = { blocks: "networks", cause: errorText(error), fix }] = findRootlessProblems();
-    return { obstacles: [first] };
-  }
+  const cause = whyNoPodNetworks(CNI_BIN_DIRS);
+  if (cause === undefined) return { obstacles: [] };
+  // Root lacks either programs, which the first obstacle names for any user, or privileges.
+  const [first] = findRootlessProblems();
+  if (first?.blocks === "networks" && first.packages) return { obstacles: [first] };
+  return { obstacles: [{ blocks: "networks", cause, fix: "sagong start --network=host" }] };
 }
 
 export async function readFirewallFacts(target: DoctorTarget): Promise<FirewallFacts> {
@@ -47,8 +40,7 @@ export async function readFirewallFacts(target: DoctorTarget): Promise<FirewallF
 }
 
 export async function readPortFacts(target: DoctorTarget): Promise<PortFacts> {
-  const lowPortsFix =
-    target.network === "host" ? privilegedPortCommand(undefined, DNS_PORT) : undefined;
+  const lowPortsFix = target.network === "host" ? privilegedPortCommand() : undefined;
   // A cluster that runs uses its ports itself.
   if (target.process || target.unreadable) return { lowPortsFix };
   const layout = layoutOf(target, target.portOffset);

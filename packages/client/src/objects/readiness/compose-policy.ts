@@ -1,5 +1,10 @@
 /** Decides whether the start of a compose service has succeeded or failed. Pure. */
-import { HOST_PROCESS_FORBIDDEN, isStopRequested, serviceState } from "@sagong/api/extensions";
+import {
+  HOST_PROCESS_FORBIDDEN,
+  POD_NETWORK_MISSING,
+  isStopRequested,
+  serviceState,
+} from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Observation, Verdict } from "./verdict.js";
@@ -49,13 +54,13 @@ function judgePod(pod: Pod, seen: Observation, policy: ComposePolicy): Verdict {
       return STARTING;
     case "blocked":
       return { kind: "failed", cause };
-    case "starting":
-      if (state?.waiting?.reason === HOST_PROCESS_FORBIDDEN) {
-        const { reason } = state.waiting;
+    case "starting": {
+      const reason = state?.waiting?.reason ?? "";
+      if (reason === HOST_PROCESS_FORBIDDEN || reason === POD_NETWORK_MISSING)
         return { kind: "failed", cause: { kind: "stuck", container: name, reason } };
-      }
-      if (!WITHOUT_IMAGE.includes(state?.waiting?.reason ?? "")) return STARTING;
+      if (!WITHOUT_IMAGE.includes(reason)) return STARTING;
       return { kind: "failed", cause: { kind: "no-image", image } };
+    }
     case "running":
       return !isJob && seen.hasSettled(pod) ? READY : STARTING;
     case "healthy":

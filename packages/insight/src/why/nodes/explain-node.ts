@@ -6,7 +6,7 @@ import { ageOf, humanDuration } from "@sagong/api/meta";
 import { type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
-import { asIntended, remarkInSurvey } from "../remarks.js";
+import { asIntended } from "../remarks.js";
 import { taintHelp, taintText, uncordonHelp } from "../taint-help.js";
 import { explainDrainBlockers } from "./explain-drain.js";
 import { explainLostNode, startHelp } from "./explain-lost-node.js";
@@ -15,16 +15,13 @@ import { explainPressure } from "./explain-pressure.js";
 /** Smallest clock skew that is reported. Tokens tolerate less than this. */
 const MIN_AHEAD_MS = 60_000;
 
-/** Without root, services on loopback have no ports below 1024. The cluster's start says so. */
-const CLOSED_ON_LOOPBACK = / at 127\.[\d.]+: ECONNREFUSED$/;
-
 export function explainNode(facts: Facts, node: Stored<Node>): Answer {
   const about = nameOf("node", node);
   const causes = [
     explainFinalizers(facts, { about, object: node }),
     explainNodeReadiness(facts, node),
     ...(node.status?.conditions ?? []).map((one) => explainPressure(facts, node, one)),
-    explainPodCheck(facts, node),
+    explainPodCheck(node),
     explainClock(facts, node),
     ...[explainCordon(facts, node), ...explainCustomTaints(node)].map(
       (one) => one && asIntended(facts, one),
@@ -108,25 +105,18 @@ function explainClock({ nowMs }: Facts, node: Stored<Node>): Answer | undefined 
 }
 
 /** Explains a node whose pod check has failed. */
-function explainPodCheck(facts: Facts, node: Stored<Node>): Answer | undefined {
+function explainPodCheck(node: Stored<Node>): Answer | undefined {
   const failed = node.status?.conditions?.find(({ type }) => type === POD_CHECK_CONDITION);
   if (failed?.status !== "True") return undefined;
   const lines = (failed.message ?? "").split("\n");
   const fixes = lines.filter((line) => line.startsWith(FIX_PREFIX));
   const evidence = lines.filter((line) => !fixes.includes(line));
-  const answer = problemAnswer(
-    nameOf("node", node),
-    "has failed its pod check, so its pods may not work",
-    {
-      field: `status.conditions[type=${POD_CHECK_CONDITION}]`,
-      evidence,
-      help: [
-        ...fixes.map((line) => `as root on the node's machine: ${line.slice(FIX_PREFIX.length)}`),
-        "check the node's machine: sagong doctor",
-      ],
-    },
-  );
-  return evidence.every((line) => CLOSED_ON_LOOPBACK.test(line))
-    ? remarkInSurvey(facts, answer)
-    : answer;
+  return problemAnswer(nameOf("node", node), "has failed its pod check, so its pods may not work", {
+    field: `status.conditions[type=${POD_CHECK_CONDITION}]`,
+    evidence,
+    help: [
+      ...fixes.map((line) => `as root on the node's machine: ${line.slice(FIX_PREFIX.length)}`),
+      "check the node's machine: sagong doctor",
+    ],
+  });
 }

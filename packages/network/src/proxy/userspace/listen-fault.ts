@@ -7,8 +7,8 @@ import { PLATFORM } from "@sagong/base/real";
 import type { ListenAddress } from "./listen-places.js";
 
 const PRIVILEGED_PORTS = 1_024;
-/** Suggested value for ip_unprivileged_port_start, which allows nearly all common service ports. */
-const HTTP_PORT = 80;
+/** Suggested value for ip_unprivileged_port_start, which allows DNS and all common service ports. */
+const DNS_PORT = 53;
 
 export function describeListenError(
   { protocol, address, port, family, kind }: ListenAddress,
@@ -20,7 +20,7 @@ export function describeListenError(
   if (hasCode(error, "EACCES")) {
     if (port >= PRIVILEGED_PORTS) return `${start}the system does not permit it`;
     return platform === "linux"
-      ? `${start}ports below ${PRIVILEGED_PORTS} need root; "sysctl -w net.ipv4.ip_unprivileged_port_start=${Math.min(port, HTTP_PORT)}"${MESSAGE_PARTS.asRoot} allows them for all users`
+      ? `${start}ports below ${PRIVILEGED_PORTS} need root; "sysctl -w net.ipv4.ip_unprivileged_port_start=${Math.min(port, DNS_PORT)}"${MESSAGE_PARTS.asRoot} allows them for all users`
       : `${start}ports below ${PRIVILEGED_PORTS} need root; choose a higher port`;
   }
   if (hasCode(error, "EADDRINUSE"))

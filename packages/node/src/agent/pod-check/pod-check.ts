@@ -18,7 +18,7 @@ import { failedStartStep, type ProbePlan, runProbes } from "./run-probes.js";
 
 export type PodCheckOptions = Pick<
   NodeAgentOptions,
-  "dataDir" | "network" | "clusterDns" | "clusterDomain"
+  "dataDir" | "network" | "refusesImages" | "clusterDns" | "clusterDomain"
 >;
 
 export interface PodCheckDependencies extends Omit<ProbeDependencies, "signal"> {
@@ -111,8 +111,10 @@ export class PodCheck {
   }
 
   async #run(): Promise<PodCheckResult> {
-    const { network } = this.#options;
+    const { network, refusesImages } = this.#options;
     const { signal } = this.#closing;
+    if (refusesImages)
+      return skippedResult("No container runs without pod networks or --network=host");
     if (!network && !hasOciRuntime(this.#dependencies.runtime))
       return skippedResult("Pods have neither containers of runc nor networks of their own");
     // Plug-ins such as Calico refuse a pod that has no API object.

@@ -7,6 +7,7 @@ import { mkdirSync } from "node:fs";
 import {
   COPY_FROM_IMAGE,
   HOST_PROCESS_FORBIDDEN,
+  POD_NETWORK_MISSING,
   NETWORK_SYSCTLS,
   ULIMITS,
 } from "@sagong/api/extensions";
@@ -110,6 +111,7 @@ export class ContainerLifecycle {
     try {
       const context = this.#options.context();
       await this.#checkHostProcesses(container);
+      checkNetwork(context);
       if (context.podLimits && !podLimitsMatch(context.podLimits, context.pod))
         await this.#raisePodLimits();
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
@@ -333,4 +335,18 @@ export class ContainerLifecycle {
       }
     }
   }
+}
+
+/** A container on the machine's network is open to other computers, so the user must ask for it. */
+function checkNetwork({
+  pod,
+  node,
+  handler,
+}: ReturnType<ContainerLifecycleOptions["context"]>): void {
+  if (!node.refusesImages || !handler.features.unpacksImages || pod.spec?.hostNetwork) return;
+  throw new RuntimeError(
+    POD_NETWORK_MISSING,
+    "This node has no pod networks, so other computers would reach all ports of the container, and network policies would not apply. " +
+      "To accept that, start the cluster again with --network=host. To see what pod networks need: sagong doctor",
+  );
 }

@@ -36,6 +36,8 @@ export interface NodeContext {
   readonly apiServer: { readonly host: string; readonly port: number } | undefined;
   /** A parent of the pods' folders that other users may not enter. Undefined if there is none. */
   readonly closedFolder: string | undefined;
+  /** See `NodeAgentOptions`. */
+  readonly refusesImages?: boolean | undefined;
   /** Changes with each start of the machine. */
   readonly bootId?: string | undefined;
   /** Ids of the containers that were stopped by the node's last shutdown. */

@@ -82,6 +82,7 @@ function nodeContext(facts: NodeFacts, options: NodeAgentOptions): NodeContext {
     hostEnv,
     apiServer,
     closedFolder: findInaccessibleFolder(dataDir),
+    refusesImages: options.refusesImages,
     bootId: facts.system.bootId,
     stoppedContainers: readStoppedContainers(dataDir),
   };

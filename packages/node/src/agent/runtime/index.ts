@@ -8,7 +8,7 @@ export type { PodSandboxConfig } from "./model/pod-sandbox.js";
 export { removeMountedFolder, unmountBelow } from "./mounts.js";
 export { readNetworkList } from "./network/cni-config.js";
 export { BRIDGE_PREFIX, CNI_BIN_DIRS } from "./network/cni-network.js";
-export { requirePodNetworks } from "./network/requirements.js";
+export { requirePodNetworks, whyNoPodNetworks } from "./network/requirements.js";
 export { NodeMonitor } from "./oci/monitor/node-monitor.js";
 export {
   hasOverlay,
@@ -35,6 +35,7 @@ export {
 } from "./rootless/entrance.js";
 export {
   examineTun,
+  combineFixes,
   formatProblems,
   type RootlessProblem,
   findRootlessProblems,

@@ -18,6 +18,8 @@ export interface RootlessProblem {
   readonly cause: string;
   /** The shell command that removes the obstacle. */
   readonly fix: string;
+  /** Set if the fix installs packages: their names, with spaces between them. */
+  readonly packages?: string;
   readonly forbiddenNamespace?: "user" | "network";
 }
 
@@ -82,7 +84,18 @@ export function findRootlessProblems(
 /** Joins the obstacles into one line, with a single command that fixes all of them. */
 export function formatProblems(obstacles: readonly RootlessProblem[]): string {
   const causes = obstacles.map(({ cause }) => cause).join(", and ");
-  return `${causes}. To fix it: ${obstacles.map(({ fix }) => fix).join(" && ")}`;
+  return `${causes}. To fix it: ${combineFixes(obstacles)}`;
+}
+
+/** Returns one command, which installs all packages at once. */
+export function combineFixes(fixes: readonly Pick<RootlessProblem, "fix" | "packages">[]): string {
+  const names = fixes.flatMap(({ packages }) => packages ?? []).join(" ");
+  const others = fixes.filter(({ packages }) => packages === undefined).map(({ fix }) => fix);
+  return [...(names === "" ? [] : [installPackages(names)]), ...others].join(" && ");
+}
+
+function installPackages(packages: string): string {
+  return installCommand(packages) ?? `sudo apt-get install ${packages}`;
 }
 
 type Finding = Omit<RootlessProblem, "blocks"> | undefined;
@@ -91,10 +104,11 @@ function missingPrograms({ has, install }: RootlessMachine): Finding {
   const missing = Object.entries(PACKAGES).filter(([program]) => !has(program));
   if (missing.length === 0) return undefined;
   const names = new Set(missing.map(([one]) => (PLUGINS.includes(one) ? "CNI plug-ins" : one)));
-  const packages = new Set(missing.map(([, name]) => name));
+  const packages = [...new Set(missing.map(([, name]) => name))].join(" ");
   return {
     cause: `this machine has no ${[...names].join(", no ")}`,
-    fix: install([...packages].join(" ")),
+    fix: install(packages),
+    packages,
   };
 }
 
@@ -119,10 +133,10 @@ function findNamespaceRestriction({ refuses, setting, has }: RootlessMachine): F
 
 function missingNetworkHelper({ has, isPastaConfined, install }: RootlessMachine): Finding {
   if (has("slirp4netns")) return undefined;
-  const fix = install("slirp4netns");
-  if (!has("pasta")) return { cause: "neither pasta nor slirp4netns is installed", fix };
+  const cure = { fix: install("slirp4netns"), packages: "slirp4netns" };
+  if (!has("pasta")) return { cause: "neither pasta nor slirp4netns is installed", ...cure };
   const cause = "AppArmor or SELinux keeps pasta out of the cluster's namespace";
-  return isPastaConfined() ? { cause, fix } : undefined;
+  return isPastaConfined() ? { cause, ...cure } : undefined;
 }
 
 function missingTun({ tun }: RootlessMachine): Finding {
@@ -136,7 +150,11 @@ function missingSubordinateIds(machine: RootlessMachine): Finding {
   // If namespaces cannot be created, the id ranges cannot be tested.
   if (machine.hasManyIds || machine.refuses === "namespace") return undefined;
   if (!machine.has("newuidmap"))
-    return { cause: "newuidmap is not installed", fix: machine.install("uidmap") };
+    return {
+      cause: "newuidmap is not installed",
+      fix: machine.install("uidmap"),
+      packages: "uidmap",
+    };
   return {
     cause: "/etc/subuid and /etc/subgid have no ids for this user",
     fix: 'sudo usermod --add-subuids 1000000-1065535 --add-subgids 1000000-1065535 "$USER"',
@@ -163,7 +181,7 @@ function examineMachine(): RootlessMachine {
     isPastaConfined: tryPasta,
     tun: examineTun(),
     hasManyIds: hasSubordinateIds(),
-    install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
+    install: installPackages,
   };
 }
 
