@@ -30,7 +30,12 @@ export {
   type StatusReason,
   versionTooLarge,
 } from "./api-status.js";
-export { MESSAGE_PARTS, mountFailureText, wrongPathText } from "./message-parts.js";
+export {
+  MESSAGE_PARTS,
+  missingFilesText,
+  mountFailureText,
+  wrongPathText,
+} from "./message-parts.js";
 export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.js";
 export { type LogOptions, parseLogOptions } from "./log-options.js";
 export { qosClass } from "./pod-qos.js";

@@ -2,6 +2,8 @@
  * Parts of Sagong's own messages that another process reads from an event, a status or an error.
  * Earlier releases write and read them too, so never reword them.
  */
+import type { ObjectKey } from "./resource.js";
+
 export const MESSAGE_PARTS = {
   annotation: "annotation ",
   asRoot: ", as root,",
@@ -30,4 +32,9 @@ export function mountFailureText(volume: string, cause: string): string {
 /** A cause in a FailedMount event. Readers pass patterns as the arguments. */
 export function wrongPathText(volume: string, path: string, expected: string): string {
   return `persistentvolume "${volume}": path "${path}" is not a ${expected}`;
+}
+
+/** The node's reason for giving a claim no pod. */
+export function missingFilesText({ namespace, name }: ObjectKey, folder: string): string {
+  return `the files of claim "${name}" are missing in "${folder}": restore them, or give them up with sagong backup start-empty ${name} -n ${namespace}`;
 }

@@ -25,5 +25,5 @@ export { AGENT_ROUTES, AgentServer } from "./agent/server/agent-server.js";
 export { StreamServer } from "./agent/server/streams/stream-server.js";
 export { removeNode } from "./agent/shutdown/remove-node.js";
 export type { Signals } from "./agent/stats/signals.js";
-export { makeVolumeFolder, volumeFolder } from "./agent/storage/volume-folder.js";
+export { volumeFolder } from "./agent/storage/volume-folder.js";
 export { requireWireguard } from "./agent/network/wireguard-device.js";

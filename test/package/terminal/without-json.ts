@@ -5,7 +5,7 @@ export const WITHOUT_JSON: Readonly<Record<string, string>> = {
   "It passes on the output of a container":
     "logs, exec, dev logs, dev exec, dev run, deploy logs, deploy exec, deploy run",
   "It makes a change, and its exit code is the result":
-    "stop, upgrade, uninstall, cp, edit, delete, wait, token delete, rollout undo, rollout restart, rollout pause, rollout resume, dev stop, dev start, dev restart, dev down, deploy stop, deploy start, deploy restart, deploy scale, image pull, image push, image load, image save, image rm, image prune, image unpack, image build, image build-from-folder",
+    "stop, upgrade, uninstall, backup start-empty, cp, edit, delete, wait, token delete, rollout undo, rollout restart, rollout pause, rollout resume, dev stop, dev start, dev restart, dev down, deploy stop, deploy start, deploy restart, deploy scale, image pull, image push, image load, image save, image rm, image prune, image unpack, image build, image build-from-folder",
   "It makes a change, which `releases` or `backup list` reports":
     "rollback, backup now, backup restore, backup restore-volumes",
   "It is a test, and its exit code is the result": "backup rehearse",

@@ -1,5 +1,12 @@
 /** Releases a project on servers. */
-export { type AppState, type AppVolume, chooseVolumes, isLive } from "./backups/app-volumes.js";
+export {
+  type AppState,
+  type AppVolume,
+  chooseClaims,
+  chooseVolumes,
+  type ClaimPlace,
+  isLive,
+} from "./backups/app-volumes.js";
 export { clusterFlags } from "./backups/cluster-flags.js";
 export { askNode, listSnapshots, readAppState } from "./backups/node-requests.js";
 export {

@@ -29,6 +29,11 @@ const VOLUME_COMMANDS = [
     run: "backupRehearseCommand",
   },
   { name: "restore-volumes|restore", about: "restore its volumes", run: "backupRestoreCommand" },
+  {
+    name: "start-empty",
+    about: "give up the missing files of a volume",
+    run: "backupStartEmptyCommand",
+  },
 ] as const;
 
 export async function backupCommand(args: readonly string[], io: Io): Promise<number> {

@@ -28,6 +28,7 @@ const DISPATCHED: Readonly<Record<string, readonly Candidate[]>> = {
     { value: "rehearse", about: "try a restore of its volumes, beside the app" },
     { value: "restore-volumes", about: "restore its volumes" },
     { value: "restore", about: "restore its volumes" },
+    { value: "start-empty", about: "give up the missing files of a volume" },
   ],
   node: [{ value: "remove", about: "remove a machine from the cluster" }],
   store: [{ value: "gateway", about: "provide one address for all members" }],

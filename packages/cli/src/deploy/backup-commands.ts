@@ -1,10 +1,11 @@
-/** `sagong backup now`, `list`, `restore-volumes` and `rehearse`: the backups of an app's volumes. */
+/** `sagong backup now`, `list`, `restore-volumes`, `rehearse` and `start-empty`: an app's volumes. */
 import { randomUUID } from "node:crypto";
 import { statSync } from "node:fs";
 import { humanDuration, timeText } from "@sagong/api/meta";
 import {
   type AppState,
-  type AppVolume,
+  chooseClaims,
+  type ClaimPlace,
   askNode,
   chooseSnapshot,
   chooseVolumes,
@@ -64,12 +65,28 @@ export const backupNowCommand: Command = (args, io) => {
     )
     .argument(...VOLUMES)
     .addHelpText("after", "\nExamples:\n  sagong backup now\n  sagong backup now uploads");
-  return forEachVolume({ program, args, io }, async (session, app, { claimName: claim, node }) => {
-    if (!isLive(app, node))
-      throw new CommandError(`${claim} is not on a node that answers: see sagong why pvc/${claim}`);
+  return forEachVolume({ program, args, io }, chooseVolumes, async (session, app, volume) => {
+    const { claimName: claim } = volume;
+    const node = liveNodeOf(app, volume);
     const { namespace } = session;
     const { detail } = await askNode(session, node, { action: "save", namespace, claim });
     io.out(`${claim}: ${escapeLine(detail)}\n`);
+  });
+};
+
+export const backupStartEmptyCommand: Command = (args, io) => {
+  const program = addDeployedProjectFlags(createProgram("sagong backup start-empty", io))
+    .description(
+      "Give up the files of volumes that are missing on their nodes, so that their pods start with empty volumes. This deletes no file and no backup.",
+    )
+    .argument("<claims...>", "names of claims")
+    .addHelpText("after", "\nExamples:\n  sagong backup start-empty cache -n shop");
+  return forEachVolume({ program, args, io }, chooseClaims, async (session, app, place) => {
+    const { claimName: claim, volume } = place;
+    const node = liveNodeOf(app, place);
+    const path = volume?.spec?.local?.path ?? "";
+    await askNode(session, node, { action: "empty", namespace: session.namespace, claim, path });
+    io.out(`${claim} starts empty, in ${escapeLine(path)} on ${node}\n`);
   });
 };
 
@@ -81,16 +98,20 @@ export const backupListCommand: Command = async (args, io) => {
     .addHelpText("after", "\nExamples:\n  sagong backup list");
   const rows: Row[] = [];
   const backups: object[] = [];
-  const code = await forEachVolume({ program, args, io }, async (session, app, volume) => {
-    const asked = isLive(app, volume.node) ? volume.node : app.liveNodes[0]?.metadata.name;
-    if (asked === undefined) throw new CommandError("no node answers: see sagong why nodes");
-    const snapshots = await listSnapshots(session, asked, volume);
-    if (snapshots.length === 0) io.err(`${volume.claimName} has no backups yet.\n`);
-    for (const { id, atMs, node, hasDump } of snapshots) {
-      rows.push([volume.claimName, id, timeText(atMs), node, hasDump ? "files, dump" : "files"]);
-      backups.push({ volume: volume.claimName, id, time: timeText(atMs), server: node, hasDump });
-    }
-  });
+  const code = await forEachVolume(
+    { program, args, io },
+    chooseVolumes,
+    async (session, app, volume) => {
+      const asked = isLive(app, volume.node) ? volume.node : app.liveNodes[0]?.metadata.name;
+      if (asked === undefined) throw new CommandError("no node answers: see sagong why nodes");
+      const snapshots = await listSnapshots(session, asked, volume);
+      if (snapshots.length === 0) io.err(`${volume.claimName} has no backups yet.\n`);
+      for (const { id, atMs, node, hasDump } of snapshots) {
+        rows.push([volume.claimName, id, timeText(atMs), node, hasDump ? "files, dump" : "files"]);
+        backups.push({ volume: volume.claimName, id, time: timeText(atMs), server: node, hasDump });
+      }
+    },
+  );
   if (rows.length === 0 && code !== EXIT_OK) return code;
   if (program.opts<ReportFlags>().output === "json") printJson(io, { backups });
   else if (rows.length > 0)
@@ -219,10 +240,16 @@ async function runRestore(session: Session, run: RestoreRun): Promise<void> {
   await waitForPods(withSignal(session, signal), run);
 }
 
+function liveNodeOf(app: AppState, { claimName: claim, node }: ClaimPlace): string {
+  if (isLive(app, node)) return node;
+  throw new CommandError(`${claim} is not on a node that answers: see sagong why pvc/${claim}`);
+}
+
 /** A failure for one volume does not keep the others from their turn. */
-function forEachVolume(
+function forEachVolume<T>(
   line: { readonly program: Program; readonly args: readonly string[]; readonly io: Io },
-  work: (session: Session, app: AppState, volume: AppVolume) => Promise<void>,
+  choose: (app: AppState, names: readonly string[]) => readonly T[],
+  work: (session: Session, app: AppState, volume: T) => Promise<void>,
 ): Promise<number> {
   const { program } = line;
   return runWithAdvice(line, async ({ io }) => {
@@ -231,7 +258,7 @@ function forEachVolume(
       const session = withSignal(target.session, io.signal);
       const app = await readAppState(session);
       let code = EXIT_OK;
-      for (const volume of chooseVolumes(app, program.args)) {
+      for (const volume of choose(app, program.args)) {
         await work(session, app, volume).catch((error: unknown) => {
           if (!(error instanceof CommandError)) throw error;
           printError(io, `error: ${escapeLine(errorText(error))}`);

@@ -25,7 +25,9 @@ export type BackupRequest =
       readonly part: "files" | "dump";
     })
   /** Makes the staged data the volume's folder. */
-  | (ClaimRequest & { readonly action: "commit"; readonly volume: string });
+  | (ClaimRequest & { readonly action: "commit"; readonly volume: string })
+  /** Gives an empty folder to a volume whose files are missing. */
+  | (ClaimRequest & { readonly action: "empty"; readonly path: string });
 
 export interface BackupSnapshot {
   readonly id: string;
@@ -44,6 +46,7 @@ export interface BackupResults {
   readonly stage: { readonly path: string };
   /** `previous` is the new path of the folder that was there before. */
   readonly commit: { readonly path: string; readonly previous?: string | undefined };
+  readonly empty: object;
 }
 
 export type BackupReply<T> = { readonly result: T } | { readonly error: string };

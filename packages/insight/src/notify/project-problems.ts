@@ -77,7 +77,8 @@ function findReleasedCrashes(facts: Facts, { namespace, secrets }: Project): rea
 function findMissingBackups(facts: Facts, { namespace }: Project): readonly Problem[] {
   return (facts.list(PERSISTENT_VOLUME_CLAIMS, namespace) ?? []).flatMap((claim) => {
     const { reason, dueAtMs = facts.nowMs } = backupStateOf(claim) ?? {};
-    if (reason !== "BackupFailed" && facts.nowMs - dueAtMs <= BACKUP_GRACE_MS) return [];
+    const hasFailed = reason === "BackupFailed" || reason === "FilesMissing";
+    if (!hasFailed && facts.nowMs - dueAtMs <= BACKUP_GRACE_MS) return [];
     // The answer is well while no pod asks for backups, as during a restart.
     const answer = withBackupState(facts, claim, "");
     return {

@@ -4,7 +4,6 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -94,7 +93,7 @@ function restoreVolumes(
   return found;
 }
 
-it("a cluster's copy gets its own empty volume folders, and the original files' location is reported", async () => {
+it("a cluster's copy gets its own volume paths without folders, and the original files' location is reported", () => {
   const [data, logs] = [volumeOf("data"), volumeOf("logs", "node-2")];
   writeVolumeContent(data, "original");
   const volumes = open("second");
@@ -104,45 +103,42 @@ it("a cluster's copy gets its own empty volume folders, and the original files' 
   expect(found.get("pvc-logs")?.spec?.local?.path).toBe(
     join(nodeFolder("second", "node-2"), "volumes", "pvc-logs"),
   );
-  expect(await volumes.createMissingFolders()).toEqual([
-    "These claims begin empty, because a backup contains no files of volumes: default/data, default/logs.",
-    `Their former files can be copied: from ${nodeFolder("first")}/volumes to ${nodeFolder("second")}/volumes.`,
+  expect(volumes.describeMissingFiles()).toEqual([
+    expect.stringContaining("wait for their files: default/data, default/logs. Restore them"),
+    `Their former files can be copied while this cluster is stopped: from ${nodeFolder("first")}/volumes to ${nodeFolder("second")}/volumes.`,
   ]);
-  expect(existsSync(join(path, "file"))).toBe(false);
-  expect(statSync(path).mode & 0o777).toBe(0o777);
+  expect(existsSync(path)).toBe(false);
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("original");
 });
 
-it("a cluster keeps its volume files when it is restored into the folder that contains those files", async () => {
+it("a cluster keeps its volume files when it is restored into the folder that contains those files", () => {
   const data = volumeOf("data");
   writeVolumeContent(data, "kept");
   const volumes = open("first");
   expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
-  expect(await volumes.createMissingFolders()).toEqual([]);
+  expect(volumes.describeMissingFiles()).toEqual([]);
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("kept");
 });
 
-it("a volume keeps its path if the restore reaches the cluster's folder through a link", async () => {
+it("a volume keeps its path if the restore reaches the cluster's folder through a link", () => {
   const data = volumeOf("data");
   mkdirSync(join(dir, "first"));
   symlinkSync(join(dir, "first"), join(dir, "link"));
   const volumes = open("link");
   expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
-  await volumes.createMissingFolders();
-  expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
 });
 
-it("a lost volume folder is recreated empty, without a hint to copy files into it", async () => {
+it("a lost volume folder is not created again, without a hint to copy files into it", () => {
   const data = volumeOf("data");
   const volumes = open("first");
   restoreVolumes(volumes, [toVolumeWrite(data)]);
-  expect(await volumes.createMissingFolders()).toEqual([
-    "These claims begin empty, because a backup contains no files of volumes: default/data.",
+  expect(volumes.describeMissingFiles()).toEqual([
+    expect.stringContaining("wait for their files: default/data. Restore them"),
   ]);
-  expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
+  expect(existsSync(data.spec?.local?.path ?? "")).toBe(false);
 });
 
-it("leaves user-created volumes and volumes on other machines unchanged", async () => {
+it("leaves user-created volumes and volumes on other machines unchanged", () => {
   const data = volumeOf("data");
   const others: PersistentVolume[] = [
     { ...data, metadata: { name: "pvc-mine" } },
@@ -154,24 +150,24 @@ it("leaves user-created volumes and volumes on other machines unchanged", async 
     const volumes = open("second");
     const [found] = restoreVolumes(volumes, [toVolumeWrite(volume)]).values();
     expect(found).toEqual(volume);
-    expect(await volumes.createMissingFolders()).toEqual([]);
+    expect(volumes.describeMissingFiles()).toEqual([]);
   }
   expect(existsSync(join(dir, "second"))).toBe(false);
 });
 
-it("a volume that was deleted before the backup gets no folder", async () => {
+it("a volume that was deleted before the backup is not reported", () => {
   const write = toVolumeWrite(volumeOf("data"));
   const volumes = open("second");
   restoreVolumes(volumes, [write, [write[0], new Uint8Array()]]);
-  expect(await volumes.createMissingFolders()).toEqual([]);
+  expect(volumes.describeMissingFiles()).toEqual([]);
 });
 
-it("reports volumes that it cannot read because they are encrypted", async () => {
+it("reports volumes that it cannot read because they are encrypted", () => {
   const volumes = open("second");
   const value = Buffer.from("k8s:enc:aesgcm:v1:key1:…");
   const contents = volumes.of(contentsOf([[`${ROOT}pvc-data`, value]]));
   expect([...contents.versions()].map(({ version }) => version.value)).toEqual([value]);
-  const [sentence] = await volumes.createMissingFolders();
+  const [sentence] = volumes.describeMissingFiles();
   expect(sentence).toContain("pvc-data");
   expect(sentence).toContain("it is encrypted");
 });

@@ -4,7 +4,8 @@
  * folder, this path would lead to the files of the original cluster, which may still run.
  *
  * Such volumes move to the folder of the restored cluster before its first start. Files that are
- * already there stay; otherwise the volume begins empty. All other volumes stay unchanged.
+ * already there stay; otherwise no folder is created, so the node starts no pod on an empty volume.
+ * All other volumes stay unchanged.
  */
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -14,7 +15,8 @@ import { LOCAL_PROVISIONER, nodeOfVolume, PROVISIONED_BY } from "@sagong/api/typ
 import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
 import { errorText } from "@sagong/base";
 import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
-import { makeVolumeFolder, volumeFolder } from "@sagong/node";
+import { volumeFolder } from "@sagong/node";
+import { missingFilesAdvice } from "./missing-files-advice.js";
 
 const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
 /** Maximum number of names that one message lists. */
@@ -55,25 +57,21 @@ export class LocalVolumes {
     };
   }
 
-  /**
-   * Creates the missing folders. Call it after all versions have been read. Resolves with messages
-   * for the user about volumes that start empty.
-   */
-  async createMissingFolders(): Promise<readonly string[]> {
-    const empty = [...this.#volumes.values()].filter(({ to }) => !existsSync(to));
-    for (const { to } of empty) await makeVolumeFolder(to);
-    const places = empty
+  /** Returns messages for the user about volumes without files. Call it after all versions have been read. */
+  describeMissingFiles(): readonly string[] {
+    const missing = [...this.#volumes.values()].filter(({ to }) => !existsSync(to));
+    const places = missing
       .filter(({ from, to }) => from !== to && existsSync(from))
       .map(({ from, to }) => `from ${dirname(from)} to ${dirname(to)}`);
     const sentences: string[] = [];
-    if (empty.length > 0) {
-      const claims = formatNames(empty.map(({ claim }) => claim).toSorted());
-      sentences.push(
-        `These claims begin empty, because a backup contains no files of volumes: ${claims}.`,
-      );
+    if (missing.length > 0) {
+      const claims = formatNames(missing.map(({ claim }) => claim).toSorted());
+      sentences.push(`A backup contains no files of volumes. ${missingFilesAdvice(claims)}`);
     }
     if (places.length > 0)
-      sentences.push(`Their former files can be copied: ${formatNames([...new Set(places)])}.`);
+      sentences.push(
+        `Their former files can be copied while this cluster is stopped: ${formatNames([...new Set(places)])}.`,
+      );
     const [why] = this.#unreadable.values();
     if (why !== undefined) {
       const names = formatNames([...this.#unreadable.keys()]);

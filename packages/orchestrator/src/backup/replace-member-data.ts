@@ -37,7 +37,7 @@ type WriteMemberData = (
 export interface ReplacedData {
   /** The locations to which the old data was moved. */
   readonly moved: readonly MovedFolder[];
-  /** Messages for the user about volumes that start empty. */
+  /** Messages for the user about volumes without files. */
   readonly volumes: readonly string[];
 }
 
@@ -80,7 +80,7 @@ export async function replaceMemberData(
         ),
         ownVolumes,
       );
-      volumes = await ownVolumes.createMissingFolders();
+      volumes = ownVolumes.describeMissingFiles();
     } catch (error) {
       await clear();
       throw error;

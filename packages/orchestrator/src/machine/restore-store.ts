@@ -54,7 +54,7 @@ export async function restoreStore(
       },
     );
     say(`Restored ${path}: the store continues at revision ${revision}`);
-    for (const sentence of await volumes.createMissingFolders()) say(sentence);
+    for (const sentence of volumes.describeMissingFiles()) say(sentence);
   } catch (error) {
     if (!(error instanceof DamagedFileError)) throw error;
     throw new ClusterError(

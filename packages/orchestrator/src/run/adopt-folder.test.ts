@@ -81,10 +81,10 @@ it("a copied folder gets volumes of its own", async () => {
   expect(existsSync(join(from, "node-1/volumes/pvc-1/file"))).toBe(true);
 });
 
-it("a copy without volume files starts with empty volumes, and lists the affected claims", async () => {
+it("a copy without volume files gets no empty volumes, and lists the affected claims", async () => {
   mkdirSync(to);
   expect(await moveVolumes(client, { from, to })).toEqual(["shop/orders"]);
-  expect(existsSync(join(to, "node-1/volumes/pvc-1"))).toBe(true);
+  expect(existsSync(join(to, "node-1/volumes/pvc-1"))).toBe(false);
 });
 
 it("volumes in other folders, and on other machines, keep their paths", async () => {

@@ -12,6 +12,7 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import type { ObjectCodec } from "@sagong/apiserver/storage";
 import { decodeUtf8, encodeUtf8, errorText, prefixEnd } from "@sagong/base";
 import type { EtcdClient, KeyValue } from "@sagong/kv/client";
+import { missingFilesAdvice } from "../backup/missing-files-advice.js";
 import { readEnvironmentFile } from "../layout/environment-file.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
@@ -38,16 +39,16 @@ export async function migrateMovedFolder(
   const from = layout.isKept ? formerFolder(to) : undefined;
   if (from === undefined) return;
   const { withStoreAdmin } = await import("../layout/store-administrator.js"); // Folders rarely move.
-  const empty = await progress.step(`Volumes (their folder was ${from})`, async () => {
+  const missing = await progress.step(`Volumes (their folder was ${from})`, async () => {
     await waitForStoreReady(layout, { clock, signal });
     const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
     return withStoreAdmin(endpoints, { storePkiDir, clock }, (store) =>
       moveVolumes(store, { from, to, node }),
     );
   });
-  if (empty.length === 0) return;
+  if (missing.length === 0) return;
   progress.say(
-    `These claims begin empty, because ${to} does not contain their files: ${empty.join(", ")}. To keep the data, copy it from ${from}.`,
+    `${missingFilesAdvice(missing.join(", "))} You can also stop this cluster, and copy them from ${from}.`,
   );
 }
 
@@ -72,27 +73,25 @@ export async function moveVolumes(
 ): Promise<readonly string[]> {
   const { loadSchema } = await import("@sagong/api/load-schema");
   const { ObjectCodec, STORE_ROOT } = await import("@sagong/apiserver/storage");
-  const { makeVolumeFolder } = await import("@sagong/node");
   const codec = new ObjectCodec({ schema: loadSchema() });
   const prefix = encodeUtf8(`${STORE_ROOT}/persistentvolumes/`);
   const { kvs } = await client.range({ key: prefix, rangeEnd: prefixEnd(prefix) });
-  const empty: string[] = [];
+  const missing: string[] = [];
   for (const stored of kvs) {
     const path = decodeUtf8(stored.key).slice(STORE_ROOT.length);
     const volume = decodeVolume(codec, { path, value: stored.value }, move);
     const folder = volume && movedPath(volume, move);
     if (!folder) continue;
     if (!existsSync(folder)) {
-      await makeVolumeFolder(folder);
       const { namespace, name } = volume.spec?.claimRef ?? {};
-      empty.push(`${namespace}/${name}`);
+      missing.push(`${namespace}/${name}`);
     }
     const local = { ...volume.spec?.local, path: folder };
     const moved: PersistentVolume = { ...volume, spec: { ...volume.spec, local } };
     await replace(client, stored, codec.encode(path, moved));
   }
   for (const name of readdirSync(move.to)) relinkPods(join(move.to, name, "pods"), move);
-  return empty;
+  return missing;
 }
 
 /**

@@ -20,6 +20,7 @@ const STATUS_BY_REASON = {
   Scheduled: "Unknown",
   Saved: "True",
   BackupFailed: "False",
+  FilesMissing: "False",
   LoadingDump: "Unknown",
   LoadFailed: "False",
 } as const;

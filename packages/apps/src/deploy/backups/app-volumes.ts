@@ -2,7 +2,7 @@
 import type { Stored } from "@sagong/api";
 import { type SavedClaim, savedClaimsOf } from "@sagong/api/extensions";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, nodeOfVolume, SELECTED_NODE } from "@sagong/api/types";
+import { hasEnded, isBoundTo, nodeOfVolume, SELECTED_NODE } from "@sagong/api/types";
 import { CommandError } from "@sagong/client/session";
 
 export interface AppState {
@@ -14,13 +14,31 @@ export interface AppState {
   readonly liveNodes: readonly Stored<Node>[];
 }
 
-export interface AppVolume extends SavedClaim {
-  /** The pod that asks for the backups. */
-  readonly pod: Pod;
+/** A claim, and where its data is. */
+export interface ClaimPlace {
+  readonly claimName: string;
   readonly claim: Stored<PersistentVolumeClaim>;
   /** Undefined if the claim is not bound, or if a restore was interrupted. */
   readonly volume: Stored<PersistentVolume> | undefined;
   readonly node: string | undefined;
+}
+
+export interface AppVolume extends SavedClaim, ClaimPlace {
+  /** The pod that asks for the backups. */
+  readonly pod: Pod;
+}
+
+/** Takes claims with or without backups. Throws `CommandError`. */
+export function chooseClaims(app: AppState, names: readonly string[]): readonly ClaimPlace[] {
+  return names.map((claimName) => {
+    const claim = app.claims.find(({ metadata }) => metadata.name === claimName);
+    if (!claim) throw new CommandError(`the namespace ${app.namespace} has no claim ${claimName}`);
+    const volume = volumeOf(app, claimName);
+    // Any user can name the volume of another namespace in a claim.
+    if (!volume || !isBoundTo(volume, claim))
+      throw new CommandError(`${claimName} has no volume: see sagong why pvc/${claimName}`);
+    return { claimName, claim, volume, node: nodeOfVolume(volume) };
+  });
 }
 
 /** `names` are names of claims or of a pod's volumes. Default: all. Throws `CommandError`. */

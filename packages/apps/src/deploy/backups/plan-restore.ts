@@ -12,10 +12,7 @@ import {
 } from "@sagong/api/types";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError } from "@sagong/client/session";
-import { type AppState, type AppVolume, homeOf, isLive } from "./app-volumes.js";
-
-/** A claim, and where its data is. */
-export type ClaimPlace = Pick<AppVolume, "claim" | "claimName" | "node" | "volume">;
+import { type AppState, type AppVolume, type ClaimPlace, homeOf, isLive } from "./app-volumes.js";
 
 export interface PlacedVolume extends AppVolume {
   /** The node that gets the data. */

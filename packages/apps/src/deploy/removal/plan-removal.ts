@@ -5,8 +5,8 @@ import { isBoundTo, nodeNamesOfVolume } from "@sagong/api/types";
 import { humanBytes } from "@sagong/base";
 import type { DataLoss } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { type AppState, homeOf } from "../backups/app-volumes.js";
-import { type ClaimPlace, placeVolumes, podsUsing } from "../backups/plan-restore.js";
+import { type AppState, type ClaimPlace, homeOf } from "../backups/app-volumes.js";
+import { placeVolumes, podsUsing } from "../backups/plan-restore.js";
 import { describeLostVolumes } from "../servers/lost-servers.js";
 import {
   type ClusterNode,

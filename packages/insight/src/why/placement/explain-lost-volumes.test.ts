@@ -1,3 +1,4 @@
+import { missingFilesText, mountFailureText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { missingFolderHelp } from "./explain-lost-volumes.js";
@@ -12,11 +13,10 @@ const POD: Pod = {
 };
 
 it("missingFolderHelp() names the missing folder, and says how to get an empty volume", () => {
-  const event =
-    'MountVolume.SetUp failed for volume "data" : persistentvolume "v": path "/data/v" is not a directory';
-  expect(missingFolderHelp(POD, event)).toEqual([
-    "copy the volume's files to /data/v on a",
-    "if the files are lost, begin with an empty volume: kubectl delete pvc data-db-0 -n shop --wait=false; kubectl delete pod db-0 -n shop",
+  const reason = missingFilesText({ namespace: "shop", name: "data-db-0" }, "/data/v");
+  expect(missingFolderHelp(POD, mountFailureText("data", reason))).toEqual([
+    "mount or copy the volume's files to /data/v on a",
+    "if the files are lost: sagong backup start-empty data-db-0 -n shop",
   ]);
   expect(missingFolderHelp(POD, 'MountVolume.SetUp failed for volume "data" : timeout')).toEqual(
     [],

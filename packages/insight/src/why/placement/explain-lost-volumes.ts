@@ -1,23 +1,15 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
-import {
-  mountFailureText,
-  NODES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  wrongPathText,
-} from "@sagong/api";
+import { missingFilesText, NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
 import { savedClaimsOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { nodeNamesOfVolume, volumeClaimName, volumeClaimNames } from "@sagong/api/types";
+import { nodeNamesOfVolume, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { retainCommand } from "../storage/retain-command.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
-/** Matches the node agent's event, and captures the names of the pod's volume and the folder. */
-const MISSING_FOLDER = new RegExp(
-  mountFailureText('([^"]+)', wrongPathText(".*", '([^"]+)', "directory")),
-);
+/** Matches the node agent's event, and captures the claim's name and the folder. */
+const MISSING_FILES = new RegExp(missingFilesText({ namespace: "", name: "(.+?)" }, '([^"]+)'));
 
 export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
   const { namespace = "" } = pod.metadata;
@@ -47,17 +39,15 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
   });
 }
 
-/** Solutions for a volume whose folder is missing on its node, because the machine has a new disk. */
+/** Solutions for a volume whose files are missing on its node, as after a restore of the cluster. */
 export function missingFolderHelp(pod: Pod, mountError: string): readonly string[] {
-  const [, name, path] = MISSING_FOLDER.exec(mountError) ?? [];
-  const volume = pod.spec?.volumes?.find((one) => one.name === name);
-  const claimName = volume && volumeClaimName(pod, volume);
+  const [, claimName, path] = MISSING_FILES.exec(mountError) ?? [];
   if (claimName === undefined) return [];
   const node = pod.spec?.nodeName ?? "its node";
   return [
     ...restoreHelp(pod, claimName),
-    `copy the volume's files to ${path} on ${node}`,
-    emptyVolumeHelp(pod, claimName),
+    `mount or copy the volume's files to ${path} on ${node}`,
+    `if the files are lost: sagong backup start-empty ${withNamespace(claimName, pod)}`,
   ];
 }
 
@@ -77,7 +67,7 @@ function restoreHelp(pod: Pod, claimName: string): readonly string[] {
 function emptyVolumeHelp(
   { metadata: { namespace, name } }: Pod,
   claimName: string,
-  precaution = "",
+  precaution: string,
 ): string {
   return `if the files are lost, begin with an empty volume: ${precaution}kubectl delete pvc ${claimName} -n ${namespace} --wait=false; kubectl delete pod ${name} -n ${namespace}`;
 }

@@ -34,6 +34,16 @@ export function withBackupState(
   const field = `status.conditions[type=${BACKUP_CONDITION}]`;
   const now = `sagong backup now ${withNamespace(name, claim)}`;
   const restore = `sagong backup restore ${withNamespace(name, claim)}`;
+  if (reason === "FilesMissing") {
+    const empty = `sagong backup start-empty ${withNamespace(name, claim)}`;
+    const help = [`restore the last backup: ${restore}`, `if the files are lost: ${empty}`];
+    const more = { field, evidence: [detail], help };
+    return problemAnswer(
+      about,
+      `gets no pod and no backup until its files are back; ${last}`,
+      more,
+    );
+  }
   if (reason === "LoadingDump")
     return problemAnswer(about, "waits until its pod has loaded the restored dump", { field });
   if (reason === "LoadFailed") {

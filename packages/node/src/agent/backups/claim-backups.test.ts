@@ -23,6 +23,7 @@ afterEach(() => rmSync(dataDir, { recursive: true }));
 
 /** The claim has the uid `own`, and names a volume that is bound to the claim with `boundUid`. */
 function openBackups(boundUid: string) {
+  mkdirSync(join(dataDir, "volumes", "pvc-1"), { recursive: true });
   const clock = new VirtualClock();
   const creationTimestamp = new Date(clock.wallMs()).toISOString();
   const data = Object.entries(ENTRIES).map(([key, text]) => [key, btoa(text)]);
@@ -67,6 +68,19 @@ it("a claim that only names the volume of another claim gets no backup of it", a
   await expect(backups.step(USER, { isForced: true })).rejects.toThrow("has no volume");
   expect(repository.save).not.toHaveBeenCalled();
 });
+
+it.each([true, false])(
+  "missing files get no backup and no retention, forced: %s",
+  async (isForced) => {
+    const { backups, repository, clock } = openBackups("own");
+    rmSync(join(dataDir, "volumes", "pvc-1"), { recursive: true });
+    clock.advance(DAY_MS);
+    await backups.step(USER, { isForced });
+    expect(backups.state).toMatchObject({ reason: "FilesMissing" });
+    expect(repository.save).not.toHaveBeenCalled();
+    expect(repository.removeOldSnapshots).not.toHaveBeenCalled();
+  },
+);
 
 it.each([0, DAY_MS])("a backup by hand after %i ms removes nothing", async (ageMs) => {
   const { backups, repository, clock } = openBackups("own");
@@ -179,7 +193,7 @@ case "$*" in
 esac`;
   const repository = openWithScript(script);
   await expect(
-    repository.save("pvc-1", { claimUid: "own", hasDump: false, isScheduled: true }),
+    repository.save("pvc-1", { claimUid: "own", folderId: "1", hasDump: false, isScheduled: true }),
   ).rejects.toThrow("input/output error");
   expect(readFileSync(join(dataDir, "called"), "utf8")).toMatch(/ forget 4bba301e$/m);
 });

@@ -7,6 +7,9 @@
  * B6 Only the volume that is bound to the claim is read. Any user can name another one in a claim.
  * B7 Only a backup that the schedule asks for starts the retention, or counts in it. People back up
  *    by hand after an accident, and the damaged data must not replace the good backup of that day.
+ * B8 A volume whose files are missing gets no backup and no retention.
+ * B9 The retention counts only the backups of the present folder. A folder that has taken another one's
+ *    place, or a copy in a second cluster, pushes out none of the other folder's backups.
  */
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
@@ -36,6 +39,7 @@ import { syncFolder } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
+import { checkVolumeFiles, folderIdentity } from "../storage/volume-files.js";
 import { volumeFolder } from "../storage/volume-folder.js";
 import type { ClaimRepository } from "./claim-repository.js";
 import { type HookDependencies, runHook } from "./run-hook.js";
@@ -102,6 +106,14 @@ export class ClaimBackups {
     if (!found && isForced) throw new Error(`the claim ${this.#key.name} has no volume`);
     if (!found) return;
     const { claim, folder } = found;
+    if (folder !== undefined && !checkVolumeFiles(folder)) {
+      const detail = `its files are missing in ${folder}`;
+      this.#state = { ...this.#state, reason: "FilesMissing", detail };
+      this.#beforeRetention = undefined;
+      return this.#report();
+    }
+    if (this.#state?.reason === "FilesMissing")
+      this.#state = { ...this.#state, reason: "Scheduled", detail: "the volume is in use again" };
     const isLoading = folder !== undefined && existsSync(pendingDumpPath(folder));
     if (isLoading && isForced) throw new Error("the restored dump is not loaded yet");
     if (!isForced && clock.wallMs() < this.#retryAtMs) return this.#report();
@@ -200,7 +212,7 @@ export class ClaimBackups {
       if (isScheduled) this.#beforeRetention = this.#state;
     }
     if (!this.#beforeRetention) return;
-    await repository.removeOldSnapshots(claimUid);
+    await repository.removeOldSnapshots(folderIdentity(folder));
     this.#state = { ...this.#beforeRetention, dueAtMs: this.#state.dueAtMs };
     this.#beforeRetention = undefined;
   }

@@ -27,6 +27,8 @@ export interface RepositoryPlace extends ResticPlace {
 
 export interface NewSnapshot {
   readonly claimUid: string;
+  /** The identity of the saved folder. */
+  readonly folderId: string;
   readonly hasDump: boolean;
   /** False for a backup by hand and its retries, which the retention ignores. */
   readonly isScheduled: boolean;
@@ -46,6 +48,7 @@ export const DUMP_SUFFIX = ".dump";
 const QUERY_TIMEOUT_MS = 120_000;
 const TRANSFER_TIMEOUT_MS = 24 * 3_600_000;
 const CLAIM_TAG = "claim=";
+const FOLDER_TAG = "folder=";
 const UNSCHEDULED_TAG = "unscheduled";
 /** restic's exit code for a snapshot without some files. */
 const INCOMPLETE = 3;
@@ -105,8 +108,15 @@ export class ClaimRepository {
   }
 
   /** Saves the folder `name` of `volumes`, and returns the snapshot's id. */
-  async save(name: string, { claimUid, hasDump, isScheduled }: NewSnapshot): Promise<string> {
-    const flags = [`--host=${this.#place.nodeName}`, `--tag=${CLAIM_TAG}${claimUid}`];
+  async save(
+    name: string,
+    { claimUid, folderId, hasDump, isScheduled }: NewSnapshot,
+  ): Promise<string> {
+    const flags = [
+      `--host=${this.#place.nodeName}`,
+      `--tag=${CLAIM_TAG}${claimUid}`,
+      `--tag=${FOLDER_TAG}${folderId}`,
+    ];
     if (!isScheduled) flags.push(`--tag=${UNSCHEDULED_TAG}`);
     const result = await this.#run({
       args: ["backup", ...flags, name, ...(hasDump ? [name + DUMP_SUFFIX] : [])],
@@ -127,10 +137,10 @@ export class ClaimRepository {
   }
 
   /**
-   * Applies the retention. Snapshots of an earlier claim with the same name stay: the empty volume
-   * of a new cluster must not push out the data that it waits for.
+   * Applies the retention. Snapshots of other folders stay: the empty volume of a new cluster must
+   * not push out the data that it waits for.
    */
-  async removeOldSnapshots(claimUid: string): Promise<void> {
+  async removeOldSnapshots(folderId: string): Promise<void> {
     const { keepFlags } = this.#place.settings;
     const args = [
       "forget",
@@ -138,7 +148,7 @@ export class ClaimRepository {
       // In one group, an unscheduled snapshot would take the place of its day's scheduled one.
       "--group-by=tags",
       `--keep-tag=${UNSCHEDULED_TAG}`,
-      `--tag=${CLAIM_TAG}${claimUid}`,
+      `--tag=${FOLDER_TAG}${folderId}`,
       ...keepFlags,
     ];
     const result = await this.#run({ args, timeoutMs: TRANSFER_TIMEOUT_MS });

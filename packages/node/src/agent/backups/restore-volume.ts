@@ -12,6 +12,7 @@ import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/r
 import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
+import { checkVolumeFiles, forgetVolumeFiles } from "../storage/volume-files.js";
 import { makeVolumeFolder } from "../storage/volume-folder.js";
 import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
 import { SCRATCH_PREFIX } from "./run-restic.js";
@@ -66,6 +67,7 @@ export async function commitRestore(
   // After a power failure, the dump must not wait beside the previous data.
   await syncFolder(dirname(folder));
   rmSync(pendingDumpPath(folder), { force: true });
+  forgetVolumeFiles(folder);
   if (existsSync(files)) renameSync(files, folder);
   else {
     renameSync(dump, pendingDumpPath(folder));
@@ -74,6 +76,14 @@ export async function commitRestore(
   removeTreeSync(staged);
   await syncFolder(dirname(folder));
   return { path: folder, previous };
+}
+
+/** Gives up a volume's missing files. A dump that waits is still loaded. */
+export async function startEmpty(folder: string): Promise<void> {
+  if (checkVolumeFiles(folder))
+    throw new Error(`no files are missing in ${folder}, so nothing was changed`);
+  forgetVolumeFiles(folder);
+  await makeVolumeFolder(folder);
 }
 
 function stagedPath(folder: string): string {

@@ -3,6 +3,7 @@ import { rmSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import type { SavedClaim } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { folderIdentity } from "../storage/volume-files.js";
 import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
 import { type HookDependencies, runHook } from "./run-hook.js";
 
@@ -32,7 +33,8 @@ export async function saveVolume(
       throw new Error(
         `pod ${pod.metadata.name} has a restore hook but no dump: expected a dump hook that writes to its standard output`,
       );
-    return await repository.save(basename(folder), { claimUid, hasDump, isScheduled });
+    const snapshot = { claimUid, folderId: folderIdentity(folder), hasDump, isScheduled };
+    return await repository.save(basename(folder), snapshot);
   } finally {
     rmSync(file, { force: true });
   }

@@ -124,19 +124,28 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     const script = '#!/bin/sh\nexec /bin/mount "$1" "$2" "${3%,nosymfollow}" "$4" "$5"';
     writeFileSync(join(cluster.dataDir, "mount"), script, { mode: 0o755 });
     const repository = openRepository("right", `${cluster.dataDir}:${process.env["PATH"]}`);
-    const snapshot = { claimUid: "uid", hasDump: false, isScheduled: true };
+    const snapshot = { claimUid: "uid", folderId: "1", hasDump: false, isScheduled: true };
     expect(await repository.save(basename(folder), snapshot)).toMatch(/^\w{8}$/);
   });
 
-  it("by hand outlast the retention, and push out no scheduled one", async () => {
+  it("by hand or of another folder outlast the retention, and push out no scheduled one", async () => {
     const repository = openRepository("right");
     const claimUid = "mixed";
     const ids: string[] = [];
-    for (const isScheduled of [false, true, true, false])
-      ids.push(await repository.save(basename(folder), { claimUid, hasDump: false, isScheduled }));
-    await repository.removeOldSnapshots(claimUid);
+    const save = async (folderId: string, isScheduled: boolean) =>
+      ids.push(
+        await repository.save(basename(folder), {
+          claimUid,
+          folderId,
+          hasDump: false,
+          isScheduled,
+        }),
+      );
+    await save("lost", true);
+    for (const isScheduled of [false, true, true, false]) await save("present", isScheduled);
+    await repository.removeOldSnapshots("present");
     const kept = (await repository.list()).filter((one) => one.claimUid === claimUid);
-    expect(kept.map(({ id }) => id)).toEqual(ids.toSpliced(1, 1));
+    expect(kept.map(({ id }) => id)).toEqual(ids.toSpliced(2, 1));
   });
 
   it("name a wrong password and a missing restic", async () => {

@@ -3,7 +3,7 @@
  * without a pod that asks for backups does nothing here.
  */
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { keyText } from "@sagong/api";
 import {
   allowedBackupFolders,
@@ -21,7 +21,7 @@ import type { NodeAgentOptions } from "../agent-options.js";
 import { volumeFolder } from "../storage/volume-folder.js";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
 import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
-import { commitRestore, stageRestore } from "./restore-volume.js";
+import { commitRestore, stageRestore, startEmpty } from "./restore-volume.js";
 import { SCRATCH_PREFIX } from "./run-restic.js";
 import type { ClaimUser } from "./save-volume.js";
 
@@ -91,6 +91,13 @@ export class VolumeBackups {
   ): Promise<BackupResults[keyof BackupResults]> {
     const key = { namespace: request.namespace, name: request.claim };
     if (request.action === "save") return this.#saveNow(key);
+    if (request.action === "empty") {
+      const folder = resolve(this.#folderOf(basename(request.path)));
+      if (request.path !== folder)
+        throw new Error(`the volume's path is ${request.path}, expected ${folder}`);
+      await this.#mutex.run(keyText(key), () => startEmpty(folder));
+      return {};
+    }
     if (request.action === "commit") {
       const folder = this.#folderOf(request.volume);
       const { clock } = this.#dependencies;

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
@@ -137,6 +137,27 @@ it("deletes only folders that it created, regardless of the path in the volume's
   await release(later?.metadata.name ?? "");
   await eventually(() => expect(existsSync(later?.spec?.local?.path ?? "")).toBe(false));
   expect(existsSync(others)).toBe(true);
+});
+
+it("a claim gets no pod while an empty folder stands in the place of its files", async () => {
+  await runPodOnClaim("disk", "writer", "echo kept > data/file");
+  await waitForSuccess("writer");
+  await start("disk", "before", "cat data/file");
+  await waitForSuccess("before");
+  const key = { namespace: "default", name: "disk" };
+  const { spec } = await cluster.client.get(PERSISTENT_VOLUME_CLAIMS, key);
+  const folder = join(cluster.dataDir, "volumes", spec?.volumeName ?? "");
+  renameSync(folder, `${folder}.away`);
+  mkdirSync(folder);
+  await start("disk", "after", "cat data/file");
+  await cluster.until("after", (pod) => {
+    const { message } = statusOf(pod, "main").state?.waiting ?? {};
+    expect(message).toContain("sagong backup start-empty disk -n default");
+  });
+  rmdirSync(folder);
+  renameSync(`${folder}.away`, folder);
+  await waitForSuccess("after");
+  expect(await cluster.log("after", "main")).toBe("kept\n");
 });
 
 it("reports that volume clones are not supported", async () => {

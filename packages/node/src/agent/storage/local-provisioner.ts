@@ -7,6 +7,7 @@
  * NV2 a folder is removed only after the API server reports its volume as released, and before the
  * PersistentVolume is deleted.
  * NV3 only folders with a path from `volumeFolder()` are created or removed, whatever an object says.
+ * NV4 a folder is created only with its volume. A claim whose files are missing gets no pod.
  */
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
@@ -45,6 +46,7 @@ import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/contr
 import { Informer } from "@sagong/client/informer";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
+import { forgetVolumeFiles, requireVolumeFiles } from "./volume-files.js";
 import { makeVolumeFolder, volumeFolder } from "./volume-folder.js";
 
 /** Maximum attempts to bind a claim that others are changing. */
@@ -112,8 +114,10 @@ export class LocalProvisioner {
       if (name === undefined) continue;
       const volume = await this.#find(PERSISTENT_VOLUMES, { name });
       if (!volume) throw new VolumeError(`persistentvolume "${name}" not found`);
-      if (isBoundTo(volume, claim)) return volume;
-      throw new VolumeError(`persistentvolumeclaim "${key.name}" is not bound to "${name}" yet`);
+      if (!isBoundTo(volume, claim))
+        throw new VolumeError(`persistentvolumeclaim "${key.name}" is not bound to "${name}" yet`);
+      requireVolumeFiles(this.#dataDir, key, volume.spec?.local?.path ?? "");
+      return volume;
     }
     throw new VolumeError(`persistentvolumeclaim "${key.name}" changes too often to be bound`);
   }
@@ -239,6 +243,7 @@ export class LocalProvisioner {
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) return;
     removeTreeSync(path);
+    forgetVolumeFiles(path);
     rmSync(pendingDumpPath(path), { force: true });
     const { signal } = this.#closing;
     const preconditions = { uid: volume.metadata.uid };

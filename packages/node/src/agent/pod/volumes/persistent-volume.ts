@@ -8,6 +8,7 @@ import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { csiVolumeOf, mountOptionsOf } from "@sagong/api/types";
 import { isMounted } from "../../runtime/mounts.js";
+import { requireVolumeFiles } from "../../storage/volume-files.js";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
 import { mountNfs, NFS_FOLDER } from "./nfs.js";
@@ -30,10 +31,21 @@ export async function linkPersistentVolume(
   claim: ClaimMount,
 ): Promise<void> {
   const { claimName, link } = claim;
-  if (existsSync(link) && isFinal(readlinkSync(link)))
+  if (existsSync(link) && isFinal(readlinkSync(link))) {
+    requireLinkedFiles(context, claim);
     return context.sources.expandFolder(context.pod, claimName);
+  }
   const volume = await context.sources.volumeOfClaim(claimName);
   setLink(link, await resolveVolumePath(context, volume, claim));
+}
+
+/** A link outlives a reboot, after which a disk may be missing. Throws `VolumeError`. */
+export function requireLinkedFiles(
+  { pod, podDir }: VolumeContext,
+  { claimName: name, link }: Pick<ClaimMount, "claimName" | "link">,
+): void {
+  const claim = { namespace: pod.metadata.namespace, name };
+  requireVolumeFiles(join(podDir, "../.."), claim, readlinkSync(link));
 }
 
 /**

@@ -13,7 +13,7 @@ import { prepareEmptyDir } from "./empty-dir.js";
 import { groupPolicyOf } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
 import { mountNfs, NFS_FOLDER } from "./nfs.js";
-import { linkPersistentVolume, setLink } from "./persistent-volume.js";
+import { linkPersistentVolume, requireLinkedFiles, setLink } from "./persistent-volume.js";
 import { dataFiles, normalizeVolumePath } from "./projected-files.js";
 import { hasSecrets, mountTmpfs } from "./secret-volume.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
@@ -61,6 +61,8 @@ export function mountSource(
   subPath: string | undefined,
 ): MountSource {
   const dir = volume.hostPath?.path ?? volumeDir(context, volume);
+  const claimName = volumeClaimName(context.pod, volume);
+  if (claimName !== undefined) requireLinkedFiles(context, { claimName, link: dir });
   const root = isLinkedVolume(volume) ? realpathSync(dir) : dir;
   if (!subPath) return { root, path: root };
   const path = join(root, normalizeVolumePath(subPath));
