@@ -10,7 +10,7 @@ const HELP = `npm run verify -- simulate-year [flags]
 
   --seed N      first seed (default 1)
   --seeds K     number of histories (default 2000)
-  --steps N     steps of each history (default 8)
+  --steps N     steps before the loss of files (default 8)
   --no-shrink   print only the broken promise of a failed history
   --verbose     print the commands of each history
   --no-build    use the existing build`;

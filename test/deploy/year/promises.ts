@@ -3,7 +3,7 @@
  * The checks compare it with containers, disks and repositories, and never with the cluster's objects.
  */
 import { KEPT_DAYS, type Project } from "./project.js";
-import { type Backup, type Container, STAGING_KEY, type World } from "./world.js";
+import { type Backup, type Container, type Database, STAGING_KEY, type World } from "./world.js";
 
 export type PromiseName =
   | "one-writer"
@@ -51,12 +51,18 @@ export class Ledger {
     await this.#checkContainers();
     for (const [volume, { database }] of this.databases) {
       const rows = this.rows.get(volume) ?? [];
-      const served = (await database?.readRows()) ?? [];
-      const text = `${volume} serves [${served.join()}], expected [${rows.join()}]`;
-      ensure(served.toSorted().join() === rows.toSorted().join(), "last-copy", text);
+      await this.#checkRows(volume, database);
       const row = `row-${this.#world.project}-${volume}-${++this.#rowCount}x`;
       await database?.addRow(row);
       this.rows.set(volume, [...rows, row]);
+    }
+  }
+
+  /** A database may be down, but none serves other rows than it has confirmed. */
+  async checkServed(): Promise<void> {
+    for (const { service, database } of await this.#world.listContainers()) {
+      const { volume } = this.live?.services.find(({ name }) => name === service) ?? {};
+      if (volume !== undefined && database) await this.#checkRows(volume, database);
     }
   }
 
@@ -89,6 +95,13 @@ export class Ledger {
       ensure(mayGo, "good-backup", `backup ${gone.id} of ${gone.volume} was removed`);
     }
     this.backups = now;
+  }
+
+  async #checkRows(volume: string, database: Database | undefined): Promise<void> {
+    const rows = this.rows.get(volume) ?? [];
+    const served = (await database?.readRows()) ?? [];
+    const text = `${volume} serves [${served.join()}], expected [${rows.join()}]`;
+    ensure(served.toSorted().join() === rows.toSorted().join(), "last-copy", text);
   }
 
   async #checkContainers(): Promise<void> {

@@ -1,7 +1,7 @@
 /** The steps of a history, and their draw. Numbers choose modulo a length, so any list of steps can run. */
 import * as fc from "fast-check";
-import { type Edit, EDITS } from "./project.js";
-import type { Cut } from "./world.js";
+import { type Edit, EDITS, KEPT_DAYS } from "./project.js";
+import { type Cut, LOSSES } from "./world.js";
 
 export type Step =
   | {
@@ -22,6 +22,13 @@ export type Step =
     }
   /** `edits` are deployed while the server is away. */
   | { readonly kind: "lose server"; readonly one: number; readonly edits: readonly Edit[] }
+  /** Files of volumes vanish. The user returns after `nights`, and restores them or gives one volume up. */
+  | {
+      readonly kind: (typeof LOSSES)[number];
+      readonly one: number;
+      readonly nights: number;
+      readonly givesUp: boolean;
+    }
   | { readonly kind: (typeof PLAIN)[number]; readonly one: number };
 
 const PLAIN = [
@@ -67,9 +74,17 @@ const WEIGHTED: readonly (readonly [number, fc.Arbitrary<Step>])[] = [
 
 const STEP = fc.oneof(...WEIGHTED.map(([weight, arbitrary]) => ({ weight, arbitrary })));
 
-/** A history has exactly `length` steps. */
+const LOSS: fc.Arbitrary<Step> = record({
+  kind: fc.constantFrom(...LOSSES),
+  one,
+  nights: fc.constantFrom(0, 1, KEPT_DAYS + 1),
+  givesUp: fc.boolean(),
+});
+
+/** A history has `length` steps, then a loss of files, and then one more step. */
 export function historiesOf(length: number): fc.Arbitrary<readonly Step[]> {
-  return fc.noBias(fc.tuple(...Array.from({ length }, () => fc.oneof(STEP))));
+  const steps = Array.from({ length }, () => fc.oneof(STEP));
+  return fc.noBias(fc.tuple(...steps, LOSS, STEP));
 }
 
 export async function drawHistory(seed: number, length: number): Promise<readonly Step[]> {

@@ -6,6 +6,7 @@ import {
   type Edit,
   FIRST_PROJECT,
   isFolder,
+  KEPT_DAYS,
   pick,
   type Project,
   volumesOf,
@@ -103,8 +104,7 @@ class User {
       case "backup now":
         return void (await this.#backUp(live));
       case "night":
-        await this.#world.passNight();
-        return ledger.checkBackups({ isNight: true });
+        return this.#passNights(1);
       case "damage":
         if (volume === undefined) return;
         await ledger.databases.get(volume)?.database?.deleteRows();
@@ -123,6 +123,10 @@ class User {
         return this.#removeServer(server, live);
       case "lose server":
         return this.#loseServer(server, live, step.edits);
+      case "restore cluster":
+      case "delete folders":
+      case "unmount folders":
+        return this.#loseFiles(step, server, live);
       default:
         throw new Error(`${step.kind} is no operation`);
     }
@@ -280,6 +284,50 @@ class User {
       await this.deploy([], { mayFail: true });
     }
     await this.deploy(await this.#world.renewServer(server, "lost"));
+  }
+
+  async #passNights(count: number): Promise<void> {
+    for (let night = 0; night < count; night++) {
+      await this.#world.passNight();
+      await this.ledger.checkBackups({ isNight: true });
+      await this.ledger.checkCopies();
+      await this.ledger.checkServed();
+    }
+  }
+
+  /** Only the night's backups have the newest rows, so the retention could remove their last copy. */
+  async #loseFiles(
+    { kind, one, nights, givesUp }: Extract<Step, { nights: number }>,
+    server: string,
+    live: Project,
+  ): Promise<void> {
+    const { ledger } = this;
+    if (!this.#world.loseFiles || live.isDumpBroken) return;
+    const used = volumesOf(live);
+    for (const volume of ledger.rows.keys())
+      if (!used.includes(volume)) await this.#removeVolume(volume);
+    await this.#passNights(1);
+    const lost = used.filter(
+      (volume) => kind === "restore cluster" || ledger.databases.get(volume)?.server === server,
+    );
+    await this.#world.loseFiles(kind, server);
+    await ledger.checkServed();
+    await this.#passNights(nights);
+    const emptied = givesUp && lost.length > 0 ? pick(lost, one) : undefined;
+    for (const volume of lost.filter((name) => name !== emptied)) {
+      const rows = ledger.rows.get(volume) ?? [];
+      await this.#restore(["backup", "restore-volumes", volume], {});
+      const lacking = rows.filter((row) => !ledger.rows.get(volume)?.includes(row));
+      ensure(lacking.length === 0, "good-backup", `the restore lacks ${lacking.join()}`);
+    }
+    if (emptied === undefined) return;
+    const earlier = ledger.backups.filter(({ volume }) => volume === emptied);
+    await this.#succeed(["backup", "start-empty", emptied]);
+    ledger.rows.set(emptied, []);
+    await ledger.check();
+    await this.#passNights(KEPT_DAYS + 1);
+    const gone = earlier.find(({ id }) => ledger.backups.every((backup) => backup.id !== id));
+    ensure(!gone, "good-backup", `the empty ${emptied} has pushed out backup ${gone?.id}`);
   }
 
   async #succeed(

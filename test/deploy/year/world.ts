@@ -72,6 +72,11 @@ export interface World {
   destroyServer(name: string): Promise<void>;
   /** Boots an empty server. Resolves with the words with which `sagong deploy` adds it. */
   renewServer(name: string, state: "lost" | "removed"): Promise<readonly string[]>;
+  /**
+   * Takes the files of all volumes away, or those of one server, and starts the servers again. A world
+   * without nights lacks this.
+   */
+  loseFiles?(loss: (typeof LOSSES)[number], server: string): Promise<void>;
   /** Lets the hour of the scheduled backups pass. */
   passNight(): Promise<void>;
   /** Repeats `check` until it passes. Rejects with its error if the cluster has had enough time. */
@@ -85,6 +90,7 @@ export interface World {
   listBackups(): Promise<readonly Backup[]>;
 }
 
+export const LOSSES = ["restore cluster", "delete folders", "unmount folders"] as const;
 export const SERVERS: readonly string[] = ["a", "b", "c"];
 /** Finds rows, such as `row-shop-v1-7x`, in any text. */
 export const ROW: RegExp = /row-\w+-(?:[vf]\d+|\w+--data)-\d+x/g;

@@ -48,6 +48,32 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     simulation: "year",
   },
   {
+    name: "restore-creates-empty-volumes",
+    class: "own: deploy",
+    mistake: "a restore of the cluster gives an empty folder to each volume without files",
+    file: "packages/orchestrator/src/backup/own-volumes.ts",
+    edits: [
+      {
+        find: "const places = missing",
+        replace:
+          'for (const { to } of missing) process.getBuiltinModule("fs").mkdirSync(to, { recursive: true }); const places = missing',
+      },
+    ],
+    expects: ["last-copy"],
+    hints: { seed: 2 },
+    simulation: "year",
+  },
+  {
+    name: "mount-point-is-volume",
+    class: "own: deploy",
+    mistake: "the empty mount point of a missing disk counts as the volume",
+    file: "packages/node/src/agent/storage/volume-files.ts",
+    edits: [{ find: "wanted === undefined && recorded !== identity", replace: "false" }],
+    expects: ["last-copy"],
+    hints: { seed: 5 },
+    simulation: "year",
+  },
+  {
     name: "backup-by-hand-expires-others",
     class: "own: deploy",
     mistake: "a backup by hand counts as scheduled, and replaces the backup of its day",

@@ -2,12 +2,29 @@
  * The world in memory: the commands of `sagong`, from their arguments on, with the API server, the
  * controllers and the scheduler. `--kubeconfig` stands in for the list of servers, so nothing uses ssh.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { pathToFileURL } from "node:url";
-import { ApiError, ifFound, keyOf, NODES, PODS, STORAGE_CLASSES } from "@sagong/api";
+import {
+  ApiError,
+  ifFound,
+  keyOf,
+  NODES,
+  PERSISTENT_VOLUMES,
+  PODS,
+  STORAGE_CLASSES,
+} from "@sagong/api";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { openReleaseCluster, type ReleaseCluster } from "@sagong/apps/testing";
 import { delay, errorText, seededRandom, silentLogger } from "@sagong/base";
@@ -21,12 +38,14 @@ import { repositoryRoot } from "../../../support/repository-root.js";
 import {
   type Answer,
   type CommandOptions,
+  type LOSSES,
   type ProjectParts,
   SERVERS,
   type World,
 } from "../world.js";
 import { Platform } from "./platform.js";
 import { buildah, publishImage, REGISTRY, Restic } from "./programs.js";
+import { restoreVolumes } from "./restore-cluster.js";
 import { MemoryServer, writeHookPrograms } from "./server.js";
 
 const KUBECONFIG = ".sagong-deploy/kubeconfig";
@@ -91,8 +110,8 @@ class MemoryWorld implements World {
   readonly #restic: Restic;
   readonly #around: ComponentDependencies;
   readonly #servers = new Map<string, MemoryServer>();
-  /** The servers that have each sent image. */
-  readonly #holders = new Map<string, Set<MemoryServer>>();
+  /** The disks that have each sent image. */
+  readonly #holders = new Map<string, Set<string>>();
   readonly #overlaps: string[] = [];
   #scheduler: { close(): Promise<void> } | undefined;
   #beforeRequest: (request: RestRequest) => Promise<void> | void = () => {};
@@ -232,6 +251,30 @@ class MemoryWorld implements World {
     return [];
   }
 
+  async loseFiles(loss: (typeof LOSSES)[number], server: string): Promise<void> {
+    const names = loss === "restore cluster" ? SERVERS : [server];
+    const disks = new Map(names.map((name) => [name, this.#servers.get(name)?.dataDir ?? ""]));
+    for (const [name, disk] of disks) {
+      await this.#stopServer(name);
+      const lost =
+        loss === "restore cluster"
+          ? [disk]
+          : readdirSync(`${disk}/volumes`).map((one) => `${disk}/volumes/${one}`);
+      for (const path of lost) {
+        // The old folder keeps its inode, so no new folder gets it.
+        renameSync(path, `${this.#folder}/lost-${++this.#diskCount}`);
+        if (loss === "unmount folders" && !path.includes(".", disk.length)) mkdirSync(path);
+      }
+    }
+    const { items } = await this.#cluster.client.list(PERSISTENT_VOLUMES);
+    if (loss === "restore cluster") restoreVolumes(items, (name) => disks.get(name));
+    for (const [name, disk] of disks) {
+      const booted = this.#bootServer(name, disk);
+      for (const pod of await this.#listPodsOn(name)) booted.onPod(pod, false);
+    }
+    await delay(this.#clock, TYPING_MS);
+  }
+
   passNight(): Promise<void> {
     this.#clock.skip(DAY_MS);
     return delay(this.#clock, NIGHT_MS);
@@ -272,12 +315,14 @@ class MemoryWorld implements World {
     const image = searchParams.get("image") ?? "";
     if (pathname === "/images/fetch" && !this.#isHeld(image))
       return { failure: "no server has it" };
-    this.#holders.set(image, (this.#holders.get(image) ?? new Set()).add(server));
+    this.#holders.set(image, (this.#holders.get(image) ?? new Set()).add(server.dataDir));
     return {};
   }
 
   #isHeld(image: string): boolean {
-    return [...this.#servers.values()].some((server) => this.#holders.get(image)?.has(server));
+    return [...this.#servers.values()].some(({ dataDir }) =>
+      this.#holders.get(image)?.has(dataDir),
+    );
   }
 
   /** The laptop's store has the content of each sent image. */
@@ -295,14 +340,19 @@ class MemoryWorld implements World {
       .items;
   }
 
-  async #startServer(name: string): Promise<void> {
-    const server = new MemoryServer(name, `${this.#folder}/disk-${++this.#diskCount}`, {
+  #startServer(name: string): Promise<void> {
+    return this.#bootServer(name, `${this.#folder}/disk-${++this.#diskCount}`).register();
+  }
+
+  #bootServer(name: string, disk: string): MemoryServer {
+    const server = new MemoryServer(name, disk, {
       ...this.#around,
       readVersion: (image) => this.#readVersion(image),
       onOverlap: (text) => this.#overlaps.push(text),
     });
     this.#servers.set(name, server);
-    await server.start();
+    server.start();
+    return server;
   }
 
   async #stopServer(name: string): Promise<void> {

@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { ifFound, isApiError, keyOf, NODES, PODS, SECRETS } from "@sagong/api";
 import type { Container as ContainerSpec, Node, Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { hasEnded, volumeClaimNames } from "@sagong/api/types";
+import { hasEnded, isReady, volumeClaimNames } from "@sagong/api/types";
 import { delay } from "@sagong/base";
 import { type ComponentDependencies, EventRecorder } from "@sagong/client/controller";
 import {
@@ -52,7 +52,7 @@ const hookResults = new Map<string, { code: number; stdout: Buffer; rows: string
 export class MemoryServer {
   readonly name: string;
   readonly backups: VolumeBackups;
-  readonly #dataDir: string;
+  readonly dataDir: string;
   readonly #dependencies: ServerDependencies;
   readonly #provisioner: LocalProvisioner;
   readonly #events: EventRecorder;
@@ -62,7 +62,7 @@ export class MemoryServer {
 
   constructor(name: string, dataDir: string, dependencies: ServerDependencies) {
     this.name = name;
-    this.#dataDir = dataDir;
+    this.dataDir = dataDir;
     this.#dependencies = dependencies;
     this.#events = new EventRecorder({ component: "kubelet" }, dependencies);
     const options = { nodeName: name, dataDir, hostEnv: {} };
@@ -90,9 +90,13 @@ export class MemoryServer {
     });
   }
 
-  async start(): Promise<void> {
+  start(): void {
+    mkdirSync(join(this.dataDir, "volumes"), { recursive: true });
+    this.#provisioner.start();
+  }
+
+  async register(): Promise<void> {
     const { name } = this;
-    mkdirSync(join(this.#dataDir, "volumes"), { recursive: true });
     const status: Node["status"] = {
       capacity: ROOM,
       allocatable: ROOM,
@@ -109,7 +113,6 @@ export class MemoryServer {
       { spec: { taints: null } },
       { type: "merge" },
     );
-    this.#provisioner.start();
   }
 
   async close(): Promise<void> {
@@ -122,7 +125,7 @@ export class MemoryServer {
   }
 
   listStoredRows(): readonly string[] {
-    const volumes = join(this.#dataDir, "volumes");
+    const volumes = join(this.dataDir, "volumes");
     const inUse = [...this.#running.values()].flatMap(({ folder }) => folder ?? []);
     return [...readdirSync(volumes).map((name) => join(volumes, name)), ...inUse].flatMap(readRows);
   }
@@ -169,12 +172,15 @@ export class MemoryServer {
       if (name)
         folder = (await this.#provisioner.volumeForClaim({ namespace, name })).spec?.local?.path;
     } catch (error) {
-      if (error instanceof VolumeError || !this.#isOn) return false;
-      throw error;
+      if (!(error instanceof VolumeError) && this.#isOn) throw error;
+      // The pod ran before this server's boot.
+      if (this.#isOn && isReady(this.#pods.get(uid) ?? { metadata: {} }))
+        await this.#report(pod, "Running", { waiting: { reason: "ContainerCreating" } });
+      return false;
     }
     const version = this.#dependencies.readVersion(image);
     const variables = await this.#readVariables(pod);
-    if (!this.#isWanted(pod) || !variables || (folder && !existsSync(folder))) return false;
+    if (!this.#isWanted(pod) || !variables) return false;
     if (version === undefined) {
       await this.#report(pod, "Pending", { waiting: { reason: "ErrImagePull" } });
       return false;
@@ -183,7 +189,7 @@ export class MemoryServer {
     if (program === "false") await this.#report(pod, "Running", { terminated: { exitCode: 1 } });
     if (program !== "report") return true;
     // Without a claim, a database has its rows in the container.
-    if (role === "database") folder ??= mkdtempSync(join(this.#dataDir, "container-"));
+    if (role === "database") folder ??= mkdtempSync(join(this.dataDir, "container-"));
     const { SERVICE: service = "", KEY: key = "" } = variables;
     for (const other of this.#running.values())
       if (folder !== undefined && other.folder === folder)
