@@ -191,7 +191,7 @@ export class RealWorld implements World {
     for (const [, volume = "", id = ""] of files.matchAll(/([\w-]+)\/snapshots\/(\w{64})$/gm)) {
       const read = async (): Promise<Backup> => {
         const text = await laptop.runOrThrow(
-          `cd $(mktemp -d -p ${folder}) && PATH=${env["PATH"]} ${password} restic -q -r sftp:root@vault:${home}/${volume} restore ${id} --no-lock --no-cache --include '*.dump' --target . && gunzip <$(ls *.dump)`,
+          `cd $(mktemp -d -p ${folder}) && PATH=${env["PATH"]} ${password} restic -q -r sftp:root@vault:${home}/${volume} restore ${id} --no-lock --no-cache --target . && if [ -f *.dump ]; then gunzip <$(ls *.dump); else echo dump complete; LC_ALL=C grep -rhaos 'row-[-a-z0-9]*[0-9]x' .; true; fi`,
         );
         return {
           id,

@@ -262,7 +262,7 @@ class User {
     if (!(await this.#hasBackups(lost, live))) return;
     await this.#world.destroyServer(server);
     const stored = new Set(await this.#world.listStoredRows());
-    // An unused volume gets no backups, so its newest rows go with its server.
+    // An unused volume may have no recent backup, so its newest rows go with its server.
     const unused = [...ledger.rows].filter(
       ([volume, rows]) =>
         !volumesOf(live).includes(volume) && !rows.every((row) => stored.has(row)),

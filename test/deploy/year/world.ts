@@ -42,7 +42,7 @@ export interface Database {
 export interface Backup {
   readonly id: string;
   readonly volume: string;
-  /** The rows in its dump. */
+  /** The rows in its dump, or else in its files. */
   readonly rows: readonly string[];
 }
 

@@ -4,12 +4,15 @@ export {
   BACKUP,
   BACKUP_DUMP,
   BACKUP_FOLDERS,
+  BACKUP_PAUSE,
   BACKUP_RESTORE,
   parseBackupHook,
+  parseBackupPause,
   REHEARSAL_OF,
   RESTORE_ONLY,
   type SavedClaim,
   savedClaimsOf,
+  savedIdleClaim,
 } from "./backup/backup-annotations.js";
 export {
   BACKUP_CONDITION,

@@ -15,6 +15,7 @@ import {
   type KubeObject,
   NO_PAUSE,
   type ObjectKey,
+  PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   POD_CERTIFICATE_REQUESTS,
   PODS,
@@ -130,6 +131,7 @@ export class AccessControl {
     this.#followUses = async () => {
       this.#pods = follow(PODS, (key, pod) => graph.setPod(key, pod));
       const others = [
+        follow(PERSISTENT_VOLUME_CLAIMS, (key, claim) => graph.setClaim(key, claim)),
         follow(PERSISTENT_VOLUMES, (key, volume) => graph.setVolume(key, volume)),
         follow(VOLUME_ATTACHMENTS, (key, attachment) =>
           graph.setOwner("volumeattachments", key, attachment?.spec.nodeName),

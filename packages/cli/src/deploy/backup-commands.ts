@@ -186,7 +186,7 @@ export const backupRehearseCommand: Command = (args, plainIo) => {
       const where = clusterFlags(choice, cluster);
       io.out("To look at the data:\n");
       for (const { claimName, part, pod, path, target } of volumes) {
-        const shell = `sagong exec${where} -n ${scratch} -it ${pod.metadata.name} -- sh`;
+        const shell = `sagong exec${where} -n ${scratch} -it ${pod?.metadata.name} -- sh`;
         io.out(`  ${claimName}: ${escapeLine(part === "dump" ? shell : `${path} on ${target}`)}\n`);
       }
       io.out(`To remove it: sagong delete${where} namespace ${scratch}\n`);

@@ -43,16 +43,19 @@ it("x-backup has no effect and needs no password outside of servers", () => {
   expect(JSON.stringify([objects, losses])).not.toContain("backup");
 });
 
-it("a database without hooks gets a note", () => {
-  expect(importInMemory(project(SETTINGS), ON_SERVERS).notes.join("\n")).toContain(
-    "services.db: the files of a running database may be inconsistent",
-  );
+it("a scheduled job asks for backups of its volume, with its pause", () => {
+  const text = project(SETTINGS, "pause: 1m").replace("db: {", 'db: { x-schedule: "@daily",');
+  const annotations = { "sagong.dev/backup": "sagong-backup", "sagong.dev/backup-pause": "1m" };
+  expect(importInMemory(text, ON_SERVERS).objects["CronJob/db"]).toMatchObject({
+    spec: { jobTemplate: { spec: { template: { metadata: { annotations } } } } },
+  });
 });
 
 it.each([
   ["repository: /mnt", "", /x-backup.environment.RESTIC_PASSWORD is missing.*outside the servers/],
   ["repository: /mnt, environment: { PATH: /x }", "", "x-backup.environment.PATH is not allowed"],
   [`${SETTINGS}, schedule: often`, "", 'x-backup.schedule is "often"'],
+  [SETTINGS, "pause: long", 'services.db.x-backup.pause: "long" is invalid'],
   [SETTINGS, "restore: psql", "services.db.x-backup.dump is missing"],
 ])("x-backup with %s is refused", (settings, hooks, message) => {
   expect(() => importInMemory(project(settings, hooks), ON_SERVERS)).toThrow(message);

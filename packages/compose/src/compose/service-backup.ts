@@ -3,10 +3,13 @@ import {
   BACKUP,
   BACKUP_CREDENTIALS,
   BACKUP_DUMP,
+  BACKUP_PAUSE,
   BACKUP_RESTORE,
   BackupSettingError,
+  parseBackupPause,
   parseBackupSettings,
 } from "@sagong/api/extensions";
+import { errorText } from "@sagong/base";
 import { Fields } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { isSourceList, isSourceMap } from "../source/source-tree.js";
@@ -49,31 +52,39 @@ export function withBackup(
   if (typeof service.tree(KEY) === "string" && service.flag(KEY) === false) return workload;
   const own = service.fields(KEY);
   const [dump, restore] = [hookText(own, "dump"), hookText(own, "restore")];
+  const pause = pauseText(own);
   own.reportUnreadFields();
   if (restore !== undefined && dump === undefined)
     throw new ImportError(
       `${own.at("dump")} is missing, expected the command whose output restore reads`,
     );
   const hasClaim = workload.mounts.some(({ storage }) => storage.kind === "claim");
-  if (!secret || !hasClaim || workload.runs === "once") {
+  const isJob = workload.runs === "once";
+  const isSaved = secret && hasClaim && (!isJob || workload.schedule !== undefined);
+  if (dump !== undefined && (!isSaved || isJob)) {
     const needs = secret ? "a service that keeps running, with a volume" : `a top-level ${KEY}`;
-    if (dump !== undefined) service.remarks.addWarning(own.path, `is ignored: it needs ${needs}`);
-    return workload;
+    service.remarks.addWarning(own.path, `is ignored: it needs ${needs}`);
   }
-  if (restore === undefined && DATABASE.test(workload.container.image ?? "")) {
-    const text = `the files of a running database may be inconsistent in a backup: set ${KEY}.dump and ${KEY}.restore`;
-    service.remarks.addNote(service.path, text);
-  }
+  if (!isSaved) return workload;
   const annotations = {
     ...workload.annotations,
     [BACKUP]: secret.name,
-    ...(dump === undefined ? {} : { [BACKUP_DUMP]: dump }),
-    ...(restore === undefined ? {} : { [BACKUP_RESTORE]: restore }),
+    ...(pause === undefined ? {} : { [BACKUP_PAUSE]: pause }),
+    ...(dump === undefined || isJob ? {} : { [BACKUP_DUMP]: dump }),
+    ...(restore === undefined || isJob ? {} : { [BACKUP_RESTORE]: restore }),
   };
   return { ...workload, annotations, backup: secret };
 }
 
-const DATABASE = /(?:^|\/)(?:postgres|postgis|pgvector|timescaledb|mysql|mariadb|mongo)[^/]*$/;
+function pauseText(own: Fields): string | undefined {
+  const text = own.text("pause");
+  try {
+    if (text !== undefined) parseBackupPause(text);
+  } catch (error) {
+    throw new ImportError(`${own.at("pause")}: ${errorText(error)}`);
+  }
+  return text;
+}
 
 /** A name without a value takes it from the project's variables, as in a service's `environment`. */
 function credentialsOf(

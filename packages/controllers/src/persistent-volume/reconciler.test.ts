@@ -4,7 +4,9 @@ import {
   PODS,
   STORAGE_CLASSES,
 } from "@sagong/api";
+import { BACKUP, savedIdleClaim } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import { localVolume } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { PersistentVolumeController } from "./reconciler.js";
@@ -52,6 +54,24 @@ describe("PersistentVolumeController", () => {
     expect(status?.capacity).toEqual({ storage: "2Gi" });
     const taken = await cluster.client.get(VOLUMES, { name: spec?.volumeName ?? "" });
     expect(taken.spec?.claimRef).toMatchObject({ name: "a", namespace: "default" });
+  });
+
+  it("keeps a claim's backups after its pod, until a workload uses it without them", async () => {
+    const place = { name: "pvc-a", path: "/x", nodeName: "one", reclaimPolicy: "Delete" };
+    await cluster.client.create(VOLUMES, localVolume({ ...place, claim: await claim("a") }));
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "a" } }];
+    const spec = { containers: [{ name: "c", image: "i" }], volumes };
+    const secretAfterPod = async (metadata: object) => {
+      await cluster.client.create(PODS, { metadata: { ...keyOf("p"), ...metadata }, spec });
+      await cluster.elapse(100);
+      await cluster.client.delete(PODS, keyOf("p"), { gracePeriodSeconds: 0 });
+      await cluster.elapse(100);
+      return savedIdleClaim(await cluster.client.get(CLAIMS, keyOf("a")))?.secretName;
+    };
+    expect(await secretAfterPod({ annotations: { [BACKUP]: "keys" } })).toBe("keys");
+    expect(await secretAfterPod({})).toBe("keys");
+    const ownerReferences = [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: "a", uid: "1" }];
+    expect(await secretAfterPod({ ownerReferences })).toBeUndefined();
   });
 
   it("reports whether an unfinished pod names a bound claim", async () => {

@@ -14,6 +14,7 @@ import {
   STORAGE_CLASSES,
   type Stored,
 } from "@sagong/api";
+import { BACKUP } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import {
@@ -43,13 +44,14 @@ import {
   planVolume,
   withUnusedCondition,
 } from "./plan.js";
+import { planBackupAnnotations } from "./plan-backups.js";
 import { EXPANDED, planExpansion } from "./plan-expansion.js";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ status }) => (status?.phase === "Bound" ? [] : [""]),
 };
-/** Unfinished pods by their claims, including pods without a node. */
-const BY_CLAIM: IndexDefinition<Pod> = { keysOf: (pod) => (hasEnded(pod) ? [] : claimKeys(pod)) };
+/** Pods by their claims, including pods without a node. */
+const BY_CLAIM: IndexDefinition<Pod> = { keysOf: claimKeys };
 const MERGE = { type: "merge" } as const;
 
 export class PersistentVolumeController implements Controller {
@@ -92,7 +94,8 @@ export class PersistentVolumeController implements Controller {
     });
     this.#classes.onChange(() => this.#enqueueUnboundClaims());
     this.#pods.onChange((now, before) => {
-      if (now && now.metadata.uid === before?.metadata.uid && !hasEnded(now)) return;
+      const isSame = now?.metadata.annotations?.[BACKUP] === before?.metadata.annotations?.[BACKUP];
+      if (now && now.metadata.uid === before?.metadata.uid && !hasEnded(now) && isSame) return;
       for (const key of [...claimKeys(before), ...claimKeys(now)]) this.#claimQueue.add(key);
     });
   }
@@ -119,7 +122,7 @@ export class PersistentVolumeController implements Controller {
       isUsed: this.#pods
         .index(BY_CLAIM)
         .get(key)
-        .some(({ spec }) => spec?.nodeName),
+        .some((pod) => pod.spec?.nodeName && !hasEnded(pod)),
     });
     const { client } = this.#context;
     switch (plan.kind) {
@@ -168,7 +171,13 @@ export class PersistentVolumeController implements Controller {
     }
     const patch = bindingPatch(claim, volume.metadata.name);
     const bound = patch ? await client.patch(CLAIMS, keyOf(claim), patch, MERGE) : claim;
-    const isNamed = this.#pods.index(BY_CLAIM).get(keyText(keyOf(claim))).length > 0;
+    const pods = this.#pods.index(BY_CLAIM).get(keyText(keyOf(claim)));
+    const annotations = planBackupAnnotations(bound, volume, pods);
+    if (annotations) {
+      await patchIfUnchanged(client, CLAIMS, bound, { metadata: { annotations } });
+      return; // The new version triggers the next run.
+    }
+    const isNamed = pods.some((pod) => !hasEnded(pod));
     const wanted = withUnusedCondition(
       boundStatus(bound, volume),
       isNamed,

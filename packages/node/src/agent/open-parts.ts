@@ -101,6 +101,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
       events,
       node: () => nodes.get(nodeName),
       assignedPods: () => assignedPods.list(),
+      claims: storage.local.claims,
       onDumpLoaded: ({ metadata }) => pods()?.wake(metadata.uid ?? ""),
     }),
     devices: new NodeDevices(options, {

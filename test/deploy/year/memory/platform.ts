@@ -80,7 +80,8 @@ export class Platform implements Clock {
         spawnSimulated(edges.programs[name] ?? unknownProgram(name), args, cwd),
       ),
       replace(childProcess, "execFile", (name: string, ...rest: unknown[]) => {
-        if (name !== "sync") unknownProgram(name);
+        // No program writes during a backup, so `find` sees no change.
+        if (name !== "sync" && name !== "find") unknownProgram(name);
         (rest.at(-1) as (error: null, output: string) => void)(null, ""); // The callback comes last.
         return {};
       }),

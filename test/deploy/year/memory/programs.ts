@@ -10,6 +10,7 @@ import type { Program } from "./platform.js";
 
 interface Snapshot {
   readonly id: string;
+  readonly original?: string;
   readonly repository: string;
   readonly time: string;
   readonly hostname: string;
@@ -75,7 +76,9 @@ export class Restic {
   get backups(): readonly Backup[] {
     return this.#snapshots.map(({ id, repository, files }) => {
       const dump = [...files].find(([name]) => name.endsWith(".dump"))?.[1];
-      const text = dump ? gunzipSync(dump).toString() : "";
+      // A volume without a pod has no dump.
+      const stored = dump ? "" : DUMP_HEADING + Buffer.concat([...files.values()]).toString();
+      const text = dump ? gunzipSync(dump).toString() : stored;
       const rows = text.startsWith(DUMP_HEADING) ? (text.match(ROW) ?? []) : [NO_DUMP];
       return { id, volume: basename(repository), rows };
     });
@@ -107,6 +110,12 @@ export class Restic {
         ];
         return `snapshot ${id} saved\n`;
       }
+      case "tag":
+        this.#snapshots = this.#snapshots.map((one) => {
+          const tags = one.tags.filter((tag) => !flag("remove").includes(tag));
+          return one.id === words[0] ? { ...one, tags, original: one.id } : one;
+        });
+        return "";
       case "restore":
         for (const [name, bytes] of own.find(({ id }) => id === words[0])?.files ?? []) {
           const path = join(cwd, ...flag("target"), name);

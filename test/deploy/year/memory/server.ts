@@ -86,6 +86,7 @@ export class MemoryServer {
       runtime: runtime as never, // Hooks read only these fields.
       node: () => undefined,
       assignedPods: () => [...this.#pods.values()],
+      claims: this.#provisioner.claims,
       onDumpLoaded: (pod) => void this.#report(pod, "Running", { running: {} }),
     });
   }

@@ -1,5 +1,7 @@
 import type { AccessAttributes } from "@sagong/api";
 import type { Decision } from "@sagong/api/access";
+import { BACKUP } from "@sagong/api/extensions";
+import { SELECTED_NODE } from "@sagong/api/types";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { CLUSTER_ROLES } from "../defaults/cluster-roles.js";
@@ -70,6 +72,16 @@ describe("a node", () => {
     expect(await decide("update", "secrets", { name: "tls" })).toMatchObject({
       reason: "can only get/list/watch this type",
     });
+  });
+
+  it("can read the backup Secret of a claim only while it has that claim", async () => {
+    const key = { namespace: NAMESPACE, name: "idle" };
+    for (const node of ["one", "two"]) {
+      graph.setClaim(key, {
+        metadata: { annotations: { [BACKUP]: "keys", [SELECTED_NODE]: node } },
+      });
+      expect(await isAllowed("get", "secrets", { name: "keys" })).toBe(node === "one");
+    }
   });
 
   it("gets tokens for accounts of its own pods only", async () => {

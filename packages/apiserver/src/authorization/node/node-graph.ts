@@ -1,15 +1,18 @@
 /**
- * The relations between nodes and objects. The caller reports changes of pods, volumes, attachments
+ * The relations between nodes and objects. The caller reports changes of pods, claims, volumes, attachments
  * and slices:
  *
  *   node ◀── pod ◀── secret, config map, service account, resource claim, claim ◀── volume ◀── secret
+ *   node ◀── claim with backups ◀── secret
  *   node ◀── volume attachment, resource slice, pod certificate request
  *
  * Pure.
  */
 import { keyText, type ObjectKey } from "@sagong/api";
 import { SharedParts } from "@sagong/api/codec";
-import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
+import { BACKUP } from "@sagong/api/extensions";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
+import { SELECTED_NODE } from "@sagong/api/types";
 import { podReferences } from "./pod-references.js";
 
 interface KnownPod {
@@ -26,6 +29,8 @@ export class NodeGraph {
   readonly #pods = new Map<string, KnownPod>();
   /** For each object, by resource and key, counts the pods on each node that use the object. */
   readonly #users = new Map<string, Map<string, number>>();
+  /** A claim with backups counts like a pod of its node. */
+  readonly #savedClaims = new Map<string, KnownPod>();
   readonly #volumes = new Map<string, KnownVolume>();
   /** Maps each secret to the volumes that need it for mounting. */
   readonly #mounted = new Map<string, Set<string>>();
@@ -67,6 +72,19 @@ export class NodeGraph {
     );
     for (const one of references) this.#count(one, node, 1);
     this.#pods.set(text, (this.#sharedParts ??= new SharedParts()).share({ node, references }));
+  }
+
+  /** `claim` is undefined if it was deleted. */
+  setClaim(key: ObjectKey, claim: PersistentVolumeClaim | undefined): void {
+    const text = graphKey("persistentvolumeclaims", key);
+    const before = this.#savedClaims.get(text);
+    if (before) for (const one of before.references) this.#count(one, before.node, -1);
+    this.#savedClaims.delete(text);
+    const { [BACKUP]: name, [SELECTED_NODE]: node } = claim?.metadata.annotations ?? {};
+    if (!name || !node) return;
+    const references = [text, graphKey("secrets", { namespace: key.namespace, name })];
+    for (const one of references) this.#count(one, node, 1);
+    this.#savedClaims.set(text, { node, references });
   }
 
   /** `volume` is undefined if it was deleted. */

@@ -1,6 +1,6 @@
 /** The volumes of a namespace that are backed up. Pure. */
 import type { Stored } from "@sagong/api";
-import { type SavedClaim, savedClaimsOf } from "@sagong/api/extensions";
+import { type SavedClaim, savedClaimsOf, savedIdleClaim } from "@sagong/api/extensions";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isBoundTo, nodeOfVolume, SELECTED_NODE } from "@sagong/api/types";
 import { CommandError } from "@sagong/client/session";
@@ -24,8 +24,8 @@ export interface ClaimPlace {
 }
 
 export interface AppVolume extends SavedClaim, ClaimPlace {
-  /** The pod that asks for the backups. */
-  readonly pod: Pod;
+  /** The pod that asks for the backups. Undefined if the claim has no pod. */
+  readonly pod?: Pod;
 }
 
 /** Takes claims with or without backups. Throws `CommandError`. */
@@ -48,13 +48,13 @@ export function chooseVolumes(app: AppState, names: readonly string[]): readonly
     .flatMap((pod) => savedClaimsOf(pod).map((claim) => ({ ...claim, pod })));
   const all = app.claims.flatMap((claim): readonly AppVolume[] => {
     const users = saved.filter(({ claimName }) => claimName === claim.metadata.name);
-    const user = users.find(({ dump }) => dump !== undefined) ?? users[0];
+    const user = users.find(({ dump }) => dump !== undefined) ?? users[0] ?? savedIdleClaim(claim);
     const volume = volumeOf(app, claim.metadata.name);
     return user ? [{ ...user, claim, volume, node: homeOf(app, claim.metadata.name) }] : [];
   });
   if (all.length === 0)
     throw new CommandError(
-      `no pod in the namespace ${app.namespace} has a volume with backups: add x-backup to the Compose file, and run sagong deploy`,
+      `the namespace ${app.namespace} has no volume with backups: add x-backup to the Compose file, and run sagong deploy`,
     );
   const named = names.flatMap((name) => {
     const byClaim = all.filter(({ claimName }) => claimName === name);

@@ -58,9 +58,13 @@ export async function rehearseRestore(
   const { calls, clock } = session;
   const namespace = rehearsalNamespace(session.namespace);
   const claims = run.restores.map(({ claimName }) => claimName);
-  const pods = run.restores.map(({ part, pod }) =>
-    part === "dump" ? rehearsalPod(pod, namespace, claims) : undefined,
-  );
+  const pods = run.restores.map(({ claimName, part, pod }) => {
+    if (part === "files") return undefined;
+    if (pod) return rehearsalPod(pod, namespace, claims);
+    throw new CommandError(
+      `${claimName} has no pod that could load its dump: start its service, or add --files`,
+    );
+  });
   const created = await createNamespace(session, run);
   const interruptible = withSignal(session, session.io.signal);
   try {

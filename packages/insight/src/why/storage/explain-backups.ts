@@ -5,6 +5,7 @@ import {
   BACKUP_GRACE_MS,
   backupStateOf,
   savedClaimsOf,
+  savedIdleClaim,
 } from "@sagong/api/extensions";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { type Answer, healthyAnswer, nameOf, problemAnswer, withNamespace } from "../answer.js";
@@ -22,6 +23,7 @@ export function withBackupState(
   const state = backupStateOf(claim);
   // The condition stays when the last pod no longer asks for backups.
   const isWanted = (): boolean =>
+    savedIdleClaim(claim) !== undefined ||
     (facts.list(PODS, namespace) ?? [])
       .flatMap(savedClaimsOf)
       .some(({ claimName }) => claimName === name);

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Resource } from "@sagong/api";
-import { BACKUP, parseBackupSettings } from "@sagong/api/extensions";
+import { BACKUP, BACKUP_PAUSE, parseBackupSettings } from "@sagong/api/extensions";
 import { localVolume } from "@sagong/api/types";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
@@ -12,9 +12,15 @@ import { ClaimRepository } from "./claim-repository.js";
 import { VolumeBackups, type VolumeBackupsDependencies } from "./volume-backups.js";
 
 const KEY = { namespace: "shop", name: "data" };
-const USER = { claimName: "data", volumeName: "data", secretName: "keys", pod: { metadata: {} } };
+const USER = {
+  claimName: "data",
+  volumeName: "data",
+  secretName: "keys",
+  pod: { metadata: { annotations: { [BACKUP_PAUSE]: "false" } } },
+};
 const ENTRIES = { repository: "/backups", RESTIC_PASSWORD: "secret" };
 const DAY_MS = 86_400_000;
+const NO_CLAIMS = { get: () => undefined, onChange: () => {} };
 const NEVER = new AbortController().signal;
 
 let dataDir = "";
@@ -47,6 +53,8 @@ function openBackups(boundUid: string) {
     isOnDiskOf: () => false,
     createIfMissing: () => Promise.resolve(),
     save: vi.fn<ClaimRepository["save"]>().mockResolvedValue("4bba301e"),
+    publishDraft: (id: string) => Promise.resolve(id),
+    removeDrafts: () => Promise.resolve(),
     removeOldSnapshots: vi.fn<ClaimRepository["removeOldSnapshots"]>().mockResolvedValue(),
   };
   const dependencies = {
@@ -57,6 +65,7 @@ function openBackups(boundUid: string) {
     client: { get, patch: get, update: get },
     events: { record: () => {} },
     openRepository: () => repository,
+    listWriters: () => [],
   };
   // These claims have no hooks, so the other dependencies are not used.
   const backups = new ClaimBackups(KEY, dependencies as unknown as ClaimBackupsDependencies);
@@ -106,6 +115,21 @@ it.each([true, false])(
     expect(repository.removeOldSnapshots).toHaveBeenCalledTimes(isScheduled ? 1 : 0);
   },
 );
+
+it("files that change without a pause give no backup, and no early retry", async () => {
+  const { backups, repository, clock } = openBackups("own");
+  repository.save.mockImplementation(async () => {
+    const [file, later] = [join(dataDir, "volumes", "pvc-1", "rows"), Date.now() + 20];
+    await vi.waitUntil(() => (writeFileSync(file, "1"), Date.now() > later));
+    return "4bba301e";
+  });
+  await backups.step({ claimName: "data", secretName: "keys" }, { isForced: true });
+  expect(backups.state).toMatchObject({
+    reason: "BackupFailed",
+    detail: expect.stringContaining("cannot pause"),
+  });
+  expect(backups.nextAtMs).toBeGreaterThan(clock.wallMs() + 3_600_000);
+});
 
 it("a failed retention is retried without new backups, which would push out the old ones", async () => {
   const { backups, repository, clock } = openBackups("own");
@@ -178,7 +202,11 @@ it("hanging hooks of many claims do not delay another claim", async () => {
   }));
   const step = vi.spyOn(ClaimBackups.prototype, "step").mockReturnValue(new Promise(() => {}));
   onTestFinished(() => step.mockRestore());
-  const dependencies: unknown = { clock: new VirtualClock(), assignedPods: () => pods };
+  const dependencies: unknown = {
+    clock: new VirtualClock(),
+    claims: NO_CLAIMS,
+    assignedPods: () => pods,
+  };
   const options = { dataDir, nodeName: "a", hostEnv: {} };
   const backups = new VolumeBackups(options, dependencies as VolumeBackupsDependencies); // Only the queue runs.
   for (const pod of pods) backups.onPodChange(pod);
@@ -202,7 +230,11 @@ it("the folders are not swapped after the caller has left, because the pod may r
   for (const folder of ["pvc-1", ".backup-pvc-1/files"])
     mkdirSync(join(dataDir, "volumes", folder), { recursive: true });
   // A swap uses no other dependency.
-  const dependencies = { clock: new VirtualClock(), logger: silentLogger } as unknown;
+  const dependencies = {
+    clock: new VirtualClock(),
+    logger: silentLogger,
+    claims: NO_CLAIMS,
+  } as unknown;
   const options = { dataDir, nodeName: "a", hostEnv: {} };
   const backups = new VolumeBackups(options, dependencies as VolumeBackupsDependencies);
   const request = { action: "commit", namespace: "shop", claim: "data", volume: "pvc-1" } as const;

@@ -42,10 +42,15 @@ import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
 import { checkVolumeFiles, folderIdentity } from "../storage/volume-files.js";
 import { volumeFolder } from "../storage/volume-folder.js";
 import type { ClaimRepository } from "./claim-repository.js";
-import { type HookDependencies, runHook } from "./run-hook.js";
-import { type ClaimUser, saveVolume } from "./save-volume.js";
+import { runHook } from "./run-hook.js";
+import {
+  BusyVolumeError,
+  type ClaimUser,
+  type SaveDependencies,
+  saveVolume,
+} from "./save-volume.js";
 
-export interface ClaimBackupsDependencies extends HookDependencies {
+export interface ClaimBackupsDependencies extends SaveDependencies {
   readonly nodeName: string;
   readonly dataDir: string;
   readonly client: ObjectClient;
@@ -64,6 +69,7 @@ interface Observation {
 }
 
 const SAVE_RETRY: BackoffPolicy = { firstMs: 30_000, maxMs: 1_800_000 };
+const BUSY_RETRY_MS = 6 * 3_600_000;
 /** A new database needs some seconds before it accepts a dump. */
 const LOAD_RETRY: BackoffPolicy = { firstMs: 1_000, maxMs: 60_000 };
 
@@ -124,7 +130,8 @@ export class ClaimBackups {
     } catch (error) {
       if (signal.aborted) return;
       const delayMs = backoffMs(isLoading ? LOAD_RETRY : SAVE_RETRY, ++this.#failures);
-      this.#retryAtMs = clock.wallMs() + delayMs;
+      this.#retryAtMs =
+        clock.wallMs() + (error instanceof BusyVolumeError ? BUSY_RETRY_MS : delayMs);
       const reason = isLoading ? "LoadFailed" : "BackupFailed";
       const source = error instanceof BackupSettingError ? `secret ${user.secretName}: ` : "";
       const detail = source + errorText(error);
@@ -144,7 +151,7 @@ export class ClaimBackups {
     if (!claim || !volume || !isBoundTo(volume, claim)) return undefined;
     const secretKey = { ...this.#key, name: user.secretName };
     const secret = await ifFound(client.get(SECRETS, secretKey, { signal }));
-    const inputs = [user.pod.metadata.uid, secret?.metadata.resourceVersion, volume.metadata.uid];
+    const inputs = [user.pod?.metadata.uid, secret?.metadata.resourceVersion, volume.metadata.uid];
     if (inputs.join() !== this.#inputs) {
       this.#inputs = inputs.join();
       this.#isRepositoryChecked = false;
@@ -161,13 +168,13 @@ export class ClaimBackups {
   }
 
   async #load({ pod, restore: hook }: ClaimUser, folder: string): Promise<void> {
-    if (hook === undefined)
+    if (pod && hook === undefined)
       throw new Error(`a restored dump waits, but pod ${pod.metadata.name} has no restore hook`);
     if (this.#state?.reason !== "LoadFailed") {
       this.#state = { ...this.#state, reason: "LoadingDump", detail: "the dump is being loaded" };
       await this.#report();
     }
-    if (!areContainersReady(pod)) return;
+    if (!pod || hook === undefined || !areContainersReady(pod)) return;
     const file = pendingDumpPath(folder);
     await runHook({ pod, kind: "restore", hook, file }, this.#dependencies);
     rmSync(file);
@@ -181,6 +188,11 @@ export class ClaimBackups {
     if (user.secretName === RESTORE_ONLY) return;
     if (folder === undefined)
       throw new Error(`only volumes of the provisioner ${LOCAL_PROVISIONER} can be backed up`);
+    if (!secret && !user.pod) {
+      const { savedAtMs } = this.#state ?? {};
+      this.#state = { reason: "Scheduled", detail: `secret ${user.secretName} is gone`, savedAtMs };
+      return;
+    }
     if (!secret) throw new Error(`secret ${user.secretName} does not exist`);
     const settings = parseBackupSettings(backupEntriesOf(secret));
     const { uid: claimUid, creationTimestamp = "" } = claim.metadata;
@@ -197,7 +209,8 @@ export class ClaimBackups {
     const hasFailed = this.#state.reason === "BackupFailed" && !this.#beforeRetention;
     const isScheduled = !isForced && dueAtMs !== undefined && clock.wallMs() >= dueAtMs;
     const isDue = hasFailed || isScheduled;
-    const shouldSave = isForced || (isDue && (!user.dump || areContainersReady(user.pod)));
+    const shouldSave =
+      isForced || (isDue && (!user.dump || (user.pod && areContainersReady(user.pod))));
     // Wrong settings show at once, and not at the time of the next backup.
     if (shouldSave || !this.#isRepositoryChecked) await repository.createIfMissing();
     this.#isRepositoryChecked = true;

@@ -32,11 +32,15 @@ export interface NewSnapshot {
   readonly hasDump: boolean;
   /** False for a backup by hand and its retries, which the retention ignores. */
   readonly isScheduled: boolean;
+  /** No list shows a draft. It only speeds up the next snapshot, until it is published. */
+  readonly isDraft?: boolean;
 }
 
 /** An entry of `restic snapshots --json`. */
 interface ResticSnapshot {
   readonly id: string;
+  /** The id before a change of tags. */
+  readonly original?: string;
   readonly time: string;
   readonly hostname?: string;
   readonly paths: readonly string[];
@@ -49,6 +53,7 @@ const QUERY_TIMEOUT_MS = 120_000;
 const TRANSFER_TIMEOUT_MS = 24 * 3_600_000;
 const CLAIM_TAG = "claim=";
 const FOLDER_TAG = "folder=";
+const DRAFT_TAG = "draft";
 const UNSCHEDULED_TAG = "unscheduled";
 /** restic's exit code for a snapshot without some files. */
 const INCOMPLETE = 3;
@@ -93,9 +98,8 @@ export class ClaimRepository {
 
   /** The oldest snapshot comes first. Empty if the repository does not exist. */
   async list(): Promise<readonly BackupSnapshot[]> {
-    const text = await this.#query(["snapshots", "--json"]);
-    const all = (JSON.parse(text ?? "[]") ?? []) as readonly ResticSnapshot[]; // restic's documented format.
-    return all
+    return (await this.#readSnapshots())
+      .filter(({ tags }) => !tags?.includes(DRAFT_TAG))
       .map(({ id, time, hostname = "", paths, tags = [] }) => ({
         id: id.slice(0, 8),
         atMs: Date.parse(time),
@@ -107,10 +111,11 @@ export class ClaimRepository {
       .toSorted((one, other) => one.atMs - other.atMs);
   }
 
-  /** Saves the folder `name` of `volumes`, and returns the snapshot's id. */
+  /** Saves the folder `name` of `volumes`, and returns the snapshot's id. `pause` ends with the writers' pause. */
   async save(
     name: string,
-    { claimUid, folderId, hasDump, isScheduled }: NewSnapshot,
+    { claimUid, folderId, hasDump, isScheduled, isDraft }: NewSnapshot,
+    pause?: AbortSignal,
   ): Promise<string> {
     const flags = [
       `--host=${this.#place.nodeName}`,
@@ -118,11 +123,16 @@ export class ClaimRepository {
       `--tag=${FOLDER_TAG}${folderId}`,
     ];
     if (!isScheduled) flags.push(`--tag=${UNSCHEDULED_TAG}`);
-    const result = await this.#run({
+    if (isDraft) flags.push(`--tag=${DRAFT_TAG}`);
+    const call: ResticCall = {
       args: ["backup", ...flags, name, ...(hasDump ? [name + DUMP_SUFFIX] : [])],
       timeoutMs: TRANSFER_TIMEOUT_MS,
       untrusted: { name, access: "ro" },
-    });
+    };
+    // Paused writers must not wait for the backups of other claims.
+    const result = await (pause
+      ? runRestic({ ...this.#place, signal: AbortSignal.any([this.#place.signal, pause]) }, call)
+      : this.#run(call));
     const id = /^snapshot (\w+) saved$/m.exec(result.stdout)?.[1];
     if (result.code !== INCOMPLETE || !hasOnlyDeletedFiles(result.stderr)) {
       // A restore would take the incomplete snapshot for the last backup.
@@ -134,6 +144,23 @@ export class ClaimRepository {
     }
     if (id === undefined) throw new Error(`restic saved no snapshot in ${this.address}`);
     return id;
+  }
+
+  /** Returns the snapshot's new id. */
+  async publishDraft(id: string): Promise<string> {
+    const args = ["tag", `--remove=${DRAFT_TAG}`, id];
+    this.#check("write to", await this.#run({ args, timeoutMs: QUERY_TIMEOUT_MS }));
+    const found = (await this.#readSnapshots()).find(({ original }) => original?.startsWith(id));
+    if (!found) throw new Error(`the snapshot ${id} has vanished from ${this.address}`);
+    return found.id.slice(0, 8);
+  }
+
+  /** The next retention frees their space. */
+  async removeDrafts(): Promise<void> {
+    const drafts = (await this.#readSnapshots()).filter(({ tags }) => tags?.includes(DRAFT_TAG));
+    if (drafts.length === 0) return;
+    const args = ["forget", ...drafts.map(({ id }) => id)];
+    this.#check("remove drafts from", await this.#run({ args, timeoutMs: QUERY_TIMEOUT_MS }));
   }
 
   /**
@@ -165,6 +192,11 @@ export class ClaimRepository {
       untrusted: { name: target, access: "rw" },
     });
     this.#check("restore from", result);
+  }
+
+  async #readSnapshots(): Promise<readonly ResticSnapshot[]> {
+    const text = await this.#query(["snapshots", "--json"]);
+    return (JSON.parse(text ?? "[]") ?? []) as readonly ResticSnapshot[]; // restic's documented format.
   }
 
   /** Returns the output; undefined if the repository does not exist. */

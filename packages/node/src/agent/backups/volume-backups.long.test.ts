@@ -24,7 +24,9 @@ import {
   BACKUP,
   BACKUP_DUMP,
   BACKUP_FOLDERS,
+  BACKUP_PAUSE,
   BACKUP_RESTORE,
+  backupCondition,
   backupStateOf,
   parseBackupSettings,
 } from "@sagong/api/extensions";
@@ -148,6 +150,50 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     expect(kept.map(({ id }) => id)).toEqual(ids.toSpliced(2, 1));
   });
 
+  it("are from one moment beside a writer without hooks, which then continues", async () => {
+    const key = { ...KEY, name: "busy" };
+    const { spec } = await cluster.client.get(CLAIMS, KEY);
+    const claim = await cluster.client.create(CLAIMS, {
+      metadata: key,
+      spec: { ...spec, volumeName: undefined },
+    });
+    const busy = join(dirname(folder), `pvc-${claim.metadata.uid}`);
+    // At any moment, `a` is at most one step ahead of `z`. restic reads `m` between them.
+    const script = `cd data; head -c 50000000 /dev/urandom >m
+      while :; do echo >>a; echo >>z; sleep 0.01; done`;
+    const volumeMounts = [{ name: "data", mountPath: "/data" }];
+    const conditions = [backupCondition({ reason: "BackupFailed", detail: "a retry is due" })];
+    await cluster.client.patch(
+      CLAIMS,
+      key,
+      { status: { conditions } },
+      { ...MERGE, subresource: "status" },
+    );
+    await cluster.run(
+      "busy",
+      [{ name: "main", image: "none", command: ["sh", "-c", script], volumeMounts }],
+      {
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName: key.name } }],
+      },
+    );
+    const sizeOf = (name: string): number => statSync(join(busy, name)).size;
+    await eventually(() => expect(sizeOf("z")).toBeGreaterThan(0));
+    const metadata = { annotations: { [BACKUP]: KEY.name, [BACKUP_PAUSE]: "1m" } };
+    await cluster.client.patch(PODS, key, { metadata }, MERGE);
+    await expect
+      .poll(async () => backupStateOf(await cluster.client.get(CLAIMS, key)), { timeout: 80_000 })
+      .toMatchObject({ reason: "Saved" });
+    const size = sizeOf("z");
+    await eventually(() => expect(sizeOf("z")).toBeGreaterThan(size));
+    const repository = openRepository("right", undefined, key.name);
+    const snapshots = await repository.list();
+    expect(snapshots).toHaveLength(1);
+    const choice = { folder: busy, snapshot: snapshots[0]?.id ?? "", part: "files" } as const;
+    const { path } = await stageRestore(repository, choice);
+    const [a = 0, z = 0] = ["a", "z"].map((name) => statSync(join(path, "files", name)).size);
+    expect([0, 1]).toContain(a - z);
+  });
+
   it("name a wrong password and a missing restic", async () => {
     await expect(openRepository("wrong").createIfMissing()).rejects.toThrow("wrong password");
     await expect(openRepository("right", backups).list()).rejects.toThrow(
@@ -191,11 +237,15 @@ async function stage(part: "files" | "dump"): Promise<void> {
   await stageRestore(openRepository("right"), { folder, snapshot, part });
 }
 
-function openRepository(password: string, searchPath = process.env["PATH"]): ClaimRepository {
+function openRepository(
+  password: string,
+  searchPath = process.env["PATH"],
+  claim = KEY.name,
+): ClaimRepository {
   return new ClaimRepository({
     settings: parseBackupSettings({ repository: backups, RESTIC_PASSWORD: password, keep: "1" }),
     namespace: KEY.namespace,
-    claim: KEY.name,
+    claim,
     dataDir: cluster.dataDir,
     nodeName: "node-1",
     allowedFolders: [backups],

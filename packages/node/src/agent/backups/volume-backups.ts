@@ -1,6 +1,6 @@
 /**
- * Backs up the volumes of this node's pods, and answers the requests of `sagong backup`. A node
- * without a pod that asks for backups does nothing here.
+ * Backs up the volumes of this node's claims, and answers the requests of `sagong backup`. A node
+ * without a claim that asks for backups does nothing here.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -10,13 +10,15 @@ import {
   type BackupSettings,
   parseBackupSettings,
   savedClaimsOf,
+  savedIdleClaim,
 } from "@sagong/api/extensions";
-import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded } from "@sagong/api/types";
+import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded, SELECTED_NODE, volumeClaimNames } from "@sagong/api/types";
 import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
 import { RequestLimit, WorkQueue } from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import type { NodeAgentOptions } from "../agent-options.js";
 import { volumeFolder } from "../storage/volume-folder.js";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
@@ -33,6 +35,7 @@ export interface VolumeBackupsDependencies extends Pick<
   readonly node: () => Node | undefined;
   /** Returns the pods that are assigned to this node. */
   readonly assignedPods: () => readonly Pod[];
+  readonly claims: Pick<Informer<PersistentVolumeClaim>, "get" | "onChange">;
 }
 
 type Options = Pick<NodeAgentOptions, "dataDir" | "hostEnv" | "nodeName">;
@@ -58,6 +61,12 @@ export class VolumeBackups {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#queue = new WorkQueue((text) => this.#reconcile(text), dependencies, WORKERS);
+    dependencies.claims.onChange((claim) => {
+      if (!claim || !this.#idleUserOf(claim)) return;
+      const key = { namespace: claim.metadata.namespace ?? "", name: claim.metadata.name };
+      this.#backupsOf(key);
+      this.#queue.add(keyText(key));
+    });
   }
 
   /** Removes the credentials, dumps and downloads of an agent that was killed. */
@@ -114,7 +123,7 @@ export class VolumeBackups {
     return this.#mutex.run(keyText(key), () => stageRestore(repository, choice));
   }
 
-  /** The metrics of a claim disappear with its last pod on this node. */
+  /** The metrics of a claim disappear when this node no longer backs it up. */
   renderMetrics(): string {
     const registry = new MetricsRegistry();
     for (const { key, backups } of this.#claims.values()) {
@@ -162,13 +171,25 @@ export class VolumeBackups {
 
   /** If several pods use the claim, the one with hooks counts. */
   #userOf({ namespace, name }: ClaimKey): ClaimUser | undefined {
-    const users = this.#dependencies
-      .assignedPods()
-      .filter(({ metadata }) => metadata.namespace === namespace && !metadata.deletionTimestamp)
-      .filter((pod) => !hasEnded(pod))
+    const users = this.#podsOf({ namespace, name })
+      .filter(({ metadata }) => !metadata.deletionTimestamp)
       .flatMap((pod) => savedClaimsOf(pod).map((claim) => ({ ...claim, pod })))
       .filter(({ claimName }) => claimName === name);
-    return users.find(({ dump }) => dump !== undefined) ?? users[0];
+    const claim = this.#dependencies.claims.get(keyText({ namespace, name }));
+    const user = users.find(({ dump }) => dump !== undefined) ?? users[0];
+    return user ?? (claim && this.#idleUserOf(claim));
+  }
+
+  #idleUserOf(claim: PersistentVolumeClaim): ClaimUser | undefined {
+    const isHere = claim.metadata.annotations?.[SELECTED_NODE] === this.#options.nodeName;
+    return isHere ? savedIdleClaim(claim) : undefined;
+  }
+
+  #podsOf({ namespace, name }: ClaimKey): readonly Pod[] {
+    return this.#dependencies
+      .assignedPods()
+      .filter((pod) => pod.metadata.namespace === namespace && !hasEnded(pod))
+      .filter((pod) => volumeClaimNames(pod).includes(name));
   }
 
   #backupsOf(key: ClaimKey): ClaimBackups {
@@ -179,6 +200,7 @@ export class VolumeBackups {
         ...this.#options,
         ...this.#dependencies,
         signal,
+        listWriters: () => this.#podsOf(key),
         openRepository: (settings) => this.#openRepository(key, settings, signal, this.#resticRuns),
       });
     this.#claims.set(keyText(key), { key, backups });

@@ -60,13 +60,13 @@ export interface LocalProvisionerDependencies {
 }
 
 export class LocalProvisioner {
+  readonly claims: Informer<PersistentVolumeClaim>;
   readonly #nodeName: string;
   readonly #dataDir: string;
   readonly #client: ObjectClient;
   readonly #events: EventRecorder;
   readonly #volumes: Informer<PersistentVolume>;
   readonly #released: WorkQueue;
-  readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #waiting: WorkQueue;
   readonly #closing = new AbortController();
 
@@ -80,16 +80,16 @@ export class LocalProvisioner {
     this.#events = dependencies.events;
     this.#volumes = new Informer({ resource: PERSISTENT_VOLUMES }, dependencies);
     this.#released = new WorkQueue((name) => this.#remove(name), dependencies);
-    this.#claims = new Informer({ resource: PERSISTENT_VOLUME_CLAIMS }, dependencies);
+    this.claims = new Informer({ resource: PERSISTENT_VOLUME_CLAIMS }, dependencies);
     this.#waiting = new WorkQueue((key) => this.#provisionBeforeBinding(key), dependencies);
   }
 
   /** Starts removing released volumes, and creating the volumes that a scheduler is waiting for. */
   start(): void {
-    this.#claims.onChange((now) => {
+    this.claims.onChange((now) => {
       if (now && this.#isSelectedForNode(now)) this.#waiting.add(keyText(keyOf(now)));
     });
-    this.#claims.start();
+    this.claims.start();
     this.#volumes.onChange((now) => {
       if (now && this.#shouldDelete(now)) this.#released.add(now.metadata.name);
     });
@@ -98,7 +98,7 @@ export class LocalProvisioner {
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    await Promise.all([this.#volumes.close(), this.#claims.close()]);
+    await Promise.all([this.#volumes.close(), this.claims.close()]);
     await Promise.all([this.#released.close(), this.#waiting.close()]);
   }
 
@@ -127,7 +127,7 @@ export class LocalProvisioner {
    * created and has made larger than the claim says. Reads only the caches.
    */
   findGrownVolume(key: ObjectKey): string | undefined {
-    const claim = this.#claims.get(keyText(key));
+    const claim = this.claims.get(keyText(key));
     const volume = this.#volumes.get(claim?.spec?.volumeName ?? "");
     if (!volume?.spec?.local || volume.metadata.annotations?.[PROVISIONED_BY] === LOCAL_PROVISIONER)
       return undefined;
@@ -144,7 +144,7 @@ export class LocalProvisioner {
    * only after the controller has bound the claim to the volume. Sagong's scheduler does not wait.
    */
   async #provisionBeforeBinding(key: string): Promise<void> {
-    const claim = this.#claims.get(key);
+    const claim = this.claims.get(key);
     if (!claim || !this.#isSelectedForNode(claim)) return;
     const storageClass = await this.#find(STORAGE_CLASSES, { name: classNameOf(claim) ?? "" });
     if (storageClass?.provisioner !== LOCAL_PROVISIONER) return;
