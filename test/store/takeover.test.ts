@@ -10,7 +10,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SAGONG } from "../support/sagong-program.js";
 import { spawnDaemon } from "../support/spawn-daemon.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findRelease, findTool, run } from "../support/tools.js";
+import { findRelease, findTool, type Outcome, run } from "../support/tools.js";
 import { retryUntil } from "../support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
@@ -147,6 +147,63 @@ describe.skipIf(!etcd || !etcdctl)("a takeover", () => {
     await ask(members, "put a 1");
     await stopEtcd(member, "SIGKILL");
     await expectEtcdToRefuse(member);
+  });
+
+  it("takes over a killed etcd whose database lacks the lock of a user", async () => {
+    // etcd writes its database only after this time, or after 10,000 changes.
+    const flags = { "backend-batch-interval": "1h", "bcrypt-cost": 4 };
+    members = await storeCluster(dir, { count: 1, flags });
+    const [member] = members;
+    if (!member) throw new Error("no member");
+    await startEtcd(members);
+    for (const name of ["root", "ann"]) {
+      await ask(members, `user add ${name}:secret`);
+      await ask(members, `role add ${name}`);
+      await ask(members, `user grant-role ${name} ${name}`);
+    }
+    await ask(members, "role grant-permission ann --prefix readwrite job/");
+    await ask(members, "auth enable");
+    // These two bring the database up to date.
+    await ask(members, "put --user=root:secret a 1");
+    await ask(members, "defrag --user=root:secret");
+    await ask(members, "lock --user=ann:secret job true");
+    const holder = spawnDaemon(etcdctl, [
+      `--endpoints=${member.endpoint}`,
+      "--user=ann:secret",
+      "lock",
+      "job",
+    ]);
+    const readLock = (): Promise<string> => ask(members, "get --user=ann:secret --prefix job/");
+    try {
+      await retryUntil("the lock is held", LIMIT_MS, async () =>
+        expect(await readLock()).not.toBe(""),
+      );
+      const lock = await readLock();
+      holder.kill("SIGKILL");
+      await stopEtcd(member, "SIGKILL");
+      await member.start();
+      expect(member.output).toMatch(/took over .* logEntries=[1-9]/);
+      expect(await readLock()).toBe(lock);
+    } finally {
+      holder.kill("SIGKILL");
+    }
+  });
+
+  it("takes over a full etcd", async () => {
+    members = await storeCluster(dir, { count: 1, flags: { "quota-backend-bytes": 100_000 } });
+    const [member] = members;
+    if (!member) throw new Error("no member");
+    await startEtcd(members);
+    const tryPut = (key: string): Promise<Outcome> =>
+      run(etcdctl, [`--endpoints=${member.endpoint}`, "put", key, "x".repeat(30_000)]);
+    await retryUntil("etcd is full", LIMIT_MS, async () => {
+      expect((await tryPut("filler")).stderr).toContain("database space exceeded");
+    });
+    await tryPut("refused");
+    const before = await ask(members, "get --from-key a");
+    await stopEtcd(member, "SIGTERM");
+    await member.start();
+    expect(await ask(members, "get --from-key a")).toBe(before);
   });
 
   it("refuses while etcd runs, takes a restored directory, and refuses after etcd ran again", async () => {

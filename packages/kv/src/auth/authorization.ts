@@ -15,7 +15,6 @@ import { EMPTY_BYTES, unreachable } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
 import type { Requester } from "../gen/store.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { type KeyRange, keyRange } from "../mvcc/key-range.js";
 import type { AuthStore } from "./auth-store.js";
@@ -27,14 +26,18 @@ interface RequestedKeys {
   readonly rangeEnd: Uint8Array;
 }
 
+interface LeasedKeys {
+  readonly leases: { hasKeys(id: bigint, range: KeyRange): boolean };
+}
+
 /** The requester used when a member makes a request on its own behalf. */
 export const MEMBER: Requester = { user: "", authRevision: 0, isMember: true };
 
 export class Authorization {
   readonly #auth: AuthStore;
-  readonly #store: Pick<MvccStore, "leases">;
+  readonly #store: LeasedKeys;
 
-  constructor(auth: AuthStore, store: Pick<MvccStore, "leases">) {
+  constructor(auth: AuthStore, store: LeasedKeys) {
     this.#auth = auth;
     this.#store = store;
   }

@@ -1,6 +1,6 @@
 /** Decodes an entry of etcd's log. The result depends on the entry alone. */
 import { decodeUtf8 } from "@sagong/base";
-import { AlarmAction } from "../gen/rpc.js";
+import { AlarmAction, AlarmType } from "../gen/rpc.js";
 import { MemberAttributes, Requester } from "../gen/store.js";
 import { AnyRequest, ConfChange, V2Request, V3Request, type WalEntry } from "../gen/takeover.js";
 import { parseMemberJson } from "./etcd-members.js";
@@ -15,6 +15,8 @@ export type EtcdCommand =
   | { readonly kind: "write"; readonly write: Write; readonly requester: Requester }
   | { readonly kind: "publish"; readonly attributes: MemberAttributes }
   | { readonly kind: "members"; readonly change: ConfChange }
+  /** The alarm NOSPACE of a member begins or ends. */
+  | { readonly kind: "space"; readonly memberId: bigint; readonly isFull: boolean }
   | { readonly kind: "v2 write" }
   /** Only etcd can apply it. `what` is for messages. */
   | { readonly kind: "other"; readonly what: string };
@@ -43,9 +45,12 @@ export function decodeCommand({ type, data }: WalEntry): EtcdCommand {
       const { memberId, attributes } = request.value;
       return { kind: "publish", attributes: MemberAttributes.create({ memberId, ...attributes }) };
     }
-    case "alarm":
-      if (request.value.action === AlarmAction.GET) return NOTHING;
-      return { kind: "other", what: "a change of alarms" };
+    case "alarm": {
+      const { action, alarm, memberId } = request.value;
+      if (action === AlarmAction.GET) return NOTHING;
+      if (alarm !== AlarmType.NOSPACE) return { kind: "other", what: "a change of alarms" };
+      return { kind: "space", memberId, isFull: action === AlarmAction.ACTIVATE };
+    }
     case undefined:
       return { kind: "other", what: "a change of users or roles, or an unknown request" };
     default:

@@ -56,7 +56,9 @@ export function planTakeover(
   const entries = translateEntries(log.entries.slice(held), {
     contents,
     minTtlSeconds,
-    hasAlarm: facts.alarms.length > 0,
+    fullMembers: facts.alarms
+      .filter(({ alarm }) => alarm === AlarmType.NOSPACE)
+      .map(({ memberId }) => memberId),
     mayRepeat: !EXACT_VERSION.test(facts.version),
   });
   const members = group.list();

@@ -10,7 +10,8 @@ import { AUTH, BUCKET, numberBytes } from "../backup/schema.js";
 import { readHistory, readRecordedIdentity } from "../cluster/data-dir.js";
 import { fenceEtcd, fencePath } from "../disk/etcd-fence.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
-import { AlarmMember, AlarmType, PutRequest, TxnRequest } from "../gen/rpc.js";
+import { PermissionType, Role, User } from "../gen/auth.js";
+import { AlarmAction, AlarmMember, AlarmType, PutRequest, TxnRequest } from "../gen/rpc.js";
 import { AnyRequest, RaftSnapshot, SnapFile, V2Request, type V3Request } from "../gen/takeover.js";
 import { scanKeys } from "../mvcc/scan-keys.js";
 import { runAll } from "../mvcc/steps.js";
@@ -21,6 +22,31 @@ import { takeOver } from "./take-over.js";
 
 const AROUND = { clock: realClock(), logger: silentLogger };
 const FIRST_SEGMENT = "0000000000000000-0000000000000000.wal";
+
+/** The user "ann" may read and write the keys from "l" to "m". */
+const WITH_ANN: Partial<EtcdDatabase> = {
+  buckets: {
+    [BUCKET.auth]: [
+      [encodeUtf8(AUTH.enabled), Uint8Array.of(1)],
+      [encodeUtf8(AUTH.revision), numberBytes(1)],
+    ],
+    [BUCKET.users]: [
+      [encodeUtf8("ann"), User.encode(User.create({ name: encodeUtf8("ann"), roles: ["locks"] }))],
+      [encodeUtf8("root"), User.encode(User.create({ name: encodeUtf8("root"), roles: ["root"] }))],
+    ],
+    [BUCKET.roles]: [
+      [
+        encodeUtf8("locks"),
+        Role.encode({
+          name: encodeUtf8("locks"),
+          keyPermission: [
+            { permType: PermissionType.READWRITE, key: encodeUtf8("l"), rangeEnd: encodeUtf8("m") },
+          ],
+        }),
+      ],
+    ],
+  },
+};
 
 let dataDir: string;
 let walDir: string | undefined;
@@ -59,6 +85,28 @@ describe("takeOver()", () => {
     wal.request(5, 2, { kind: "leaseGrant", value: { id: 7n, ttl: 1 } });
     await run();
     expect((await open()).ttls).toEqual([2]);
+  });
+
+  it("applies a user's requests if all releases of etcd allow them, or all deny them", async () => {
+    wal.request(5, 2, grant(7n), "ann").request(6, 2, txnPut("lock", 7n), "ann");
+    wal.request(7, 2, nestedPut("log"), "ann").request(8, 2, txnPut("denied", 7n), "ann");
+    wal.request(9, 2, grant(8n), "ann").request(10, 2, { kind: "leaseRevoke", value: { id: 8n } });
+    await run(WITH_ANN);
+    expect(await open()).toMatchObject({ keys: ["a", "lock", "log"], ttls: [9] });
+  });
+
+  it("drops the writes that the alarm NOSPACE refuses", async () => {
+    wal.request(5, 2, put("b")).request(6, 2, setFull(true)).request(7, 2, put("refused"));
+    wal.request(8, 2, grant(7n)).request(9, 2, txnPut("refused too"));
+    wal.request(10, 2, setFull(false)).request(11, 2, put("c"));
+    await run();
+    expect(await open()).toMatchObject({ keys: ["a", "b", "c"], ttls: [] });
+  });
+
+  it("takes over a full etcd 3.4, whose database has the alarm but not its index", async () => {
+    wal.request(5, 2, setFull(true)).request(6, 2, put("refused"));
+    await run({ ...alarm(AlarmType.NOSPACE), version: "3.4.0" });
+    expect((await open()).keys).toEqual(["a"]);
   });
 
   it("follows the changes of members, except those that etcd has refused", async () => {
@@ -155,18 +203,6 @@ describe("takeOver()", () => {
 });
 
 describe("takeOver() refuses, and leaves nothing behind, if", () => {
-  const alarm = (type: AlarmMember["alarm"]): Partial<EtcdDatabase> => ({
-    buckets: {
-      [BUCKET.alarm]: [[AlarmMember.encode({ memberId: 1n, alarm: type }), new Uint8Array()]],
-    },
-  });
-  const auth = [
-    [encodeUtf8(AUTH.enabled), Uint8Array.of(1)],
-    [encodeUtf8(AUTH.revision), numberBytes(1)],
-  ] as const;
-  const nested = TxnRequest.create({
-    success: [{ request: { kind: "requestTxn", value: TxnRequest.create() } }],
-  });
   const unknown = AnyRequest.encode({ header: { user: "", authRevision: 0 } });
   const v2 = V2Request.encode({ method: "PUT", path: "/1/old", value: new Uint8Array() });
 
@@ -186,7 +222,25 @@ describe("takeOver() refuses, and leaves nothing behind, if", () => {
     ["a change of members", () => wal.member(5, 4n), {}],
     ["a change of users or roles", () => wal.entry(5, 2, unknown), {}],
     ["keys of the v2 API", () => wal.entry(5, 2, v2), {}],
-    ["a write during an alarm", () => wal.request(5, 2, put("b")), alarm(AlarmType.NOSPACE)],
+    [
+      "a nested transaction during an alarm",
+      () => wal.request(5, 2, nestedPut("b")),
+      alarm(AlarmType.NOSPACE),
+    ],
+    [
+      "the end of an alarm that may have refused earlier writes",
+      () => wal.request(5, 2, put("b")).request(6, 2, setFull(false)),
+      { version: "3.4.0" },
+    ],
+    [
+      "entry 7 of its log, which is a request whose permissions depend",
+      () =>
+        wal
+          .request(5, 2, grant(7n))
+          .request(6, 2, put("b", 7n), "root")
+          .request(7, 2, txnPut("lock", 7n), "ann"),
+      WITH_ANN,
+    ],
     ["a CORRUPT alarm", () => {}, alarm(AlarmType.CORRUPT)],
     ["etcd 3.8.0, expected 3.4 to 3.7", () => {}, { version: "3.8.0" }],
     ["was removed from the cluster", () => wal.member(5, 1n, CHANGE.remove), { index: 5, term: 1 }],
@@ -197,15 +251,12 @@ describe("takeOver() refuses, and leaves nothing behind, if", () => {
     ],
     [
       "permissions depend on etcd's release",
-      () => wal.request(5, 2, { kind: "txn", value: nested }, "ann"),
-      { buckets: { [BUCKET.auth]: auth } },
+      () => wal.request(5, 2, nestedPut("b"), "ann"),
+      WITH_ANN,
     ],
     [
       "the grant of a lease that an earlier entry uses",
-      () =>
-        wal
-          .request(5, 2, put("b", 7n))
-          .request(6, 2, { kind: "leaseGrant", value: { id: 7n, ttl: 9 } }),
+      () => wal.request(5, 2, put("b", 7n)).request(6, 2, grant(7n)),
       { version: "3.4.0" },
     ],
   ])("it finds: %s", async (text, prepare, database) => {
@@ -227,6 +278,36 @@ describe("takeOver() refuses, and leaves nothing behind, if", () => {
 
 function put(key: string, lease = 0n): V3Request["request"] {
   return { kind: "put", value: PutRequest.create({ key: encodeUtf8(key), lease }) };
+}
+
+function txnPut(key: string, lease = 0n): { kind: "txn"; value: TxnRequest } {
+  const value = PutRequest.create({ key: encodeUtf8(key), lease });
+  return {
+    kind: "txn",
+    value: TxnRequest.create({ success: [{ request: { kind: "requestPut", value } }] }),
+  };
+}
+
+function nestedPut(key: string): V3Request["request"] {
+  const { value } = txnPut(key);
+  return {
+    kind: "txn",
+    value: TxnRequest.create({ success: [{ request: { kind: "requestTxn", value } }] }),
+  };
+}
+
+function grant(id: bigint): V3Request["request"] {
+  return { kind: "leaseGrant", value: { id, ttl: 9 } };
+}
+
+function setFull(isFull: boolean): V3Request["request"] {
+  const action = isFull ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE;
+  return { kind: "alarm", value: { action, memberId: 1n, alarm: AlarmType.NOSPACE } };
+}
+
+function alarm(type: AlarmMember["alarm"]): Partial<EtcdDatabase> {
+  const key = AlarmMember.encode({ memberId: 1n, alarm: type });
+  return { buckets: { [BUCKET.alarm]: [[key, new Uint8Array()]] } };
 }
 
 /** Writes etcd's files, and takes them over. */

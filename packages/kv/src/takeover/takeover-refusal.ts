@@ -10,5 +10,6 @@ export class TakeoverRefusal extends Error {
 /** etcd repairs its log at a start, and a write moves its database past all earlier entries. */
 const SETTLE =
   "If no majority of the members runs Sagong, start etcd again, write one key, stop etcd with " +
-  "SIGTERM, and retry. Otherwise set --initial-cluster-state=existing, list all members in " +
+  "SIGTERM, and retry. A full etcd first needs a larger --quota-backend-bytes and `etcdctl alarm " +
+  "disarm`. If a majority runs Sagong, set --initial-cluster-state=existing, list all members in " +
   "--initial-cluster, and then move this directory aside: the others fill the member again";

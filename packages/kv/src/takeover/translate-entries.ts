@@ -1,23 +1,22 @@
 /**
  * Turns the entries that etcd's database lacks into entries of our log, with the same indexes and
- * terms. Each becomes the same bytes on every member.
+ * terms. Each has the effect that it has in etcd.
  *
  * One member may find an entry in its database, as etcd applied it, while another applies it
  * itself. So an entry is refused if we might apply it differently than some release of etcd.
  */
-import { decodeUtf8 } from "@sagong/base";
 import { encodeProposals, type Entry } from "@sagong/raft";
-import { ROOT } from "../auth/auth-store.js";
 import type { StoreContents } from "../backup/snapshot-contents.js";
-import type { RequestOp } from "../gen/rpc.js";
 import { type InternalRequest, LeaseRevocation, RequestBatch, Requester } from "../gen/store.js";
-import type { EtcdCommand, Write } from "./etcd-command.js";
+import { type EtcdCommand, NOTHING, type Write } from "./etcd-command.js";
 import type { EtcdEntry } from "./etcd-log.js";
+import { EtcdRights, putsOf } from "./etcd-rights.js";
 import { TakeoverRefusal } from "./takeover-refusal.js";
 
 export interface TranslationOptions {
-  readonly contents: Pick<StoreContents, "authState" | "users">;
-  readonly hasAlarm: boolean;
+  readonly contents: StoreContents;
+  /** The members whose alarm NOSPACE is on in the database. */
+  readonly fullMembers: readonly bigint[];
   /** Whether the database may already hold later entries that changed no key, as in etcd 3.4. */
   readonly mayRepeat: boolean;
   readonly minTtlSeconds: number;
@@ -31,15 +30,15 @@ export function translateEntries(
   entries: readonly EtcdEntry[],
   options: TranslationOptions,
 ): Entry[] {
-  const findDoubt = createDoubtFinder(options);
+  const findEffect = createEffectFinder(options);
   return entries.map(({ index, term, command }) => {
-    const doubt = findDoubt(command);
-    if (doubt !== undefined) {
+    const effect = findEffect(command);
+    if (effect.kind === "other") {
       throw new TakeoverRefusal(
-        `etcd's database lacks entry ${index} of its log, which is ${doubt}`,
+        `etcd's database lacks entry ${index} of its log, which is ${effect.what}`,
       );
     }
-    const request = toRequest(command, options);
+    const request = toRequest(effect, options);
     const batches = request ? [RequestBatch.create({ requests: [request] })] : [];
     const data = encodeProposals(batches.map((batch) => RequestBatch.encode(batch)));
     return { index, term, kind: "normal", data };
@@ -63,7 +62,7 @@ function toRequest(
     }
     case "leaseRevoke":
       return {
-        requester,
+        requester: ALLOWED, // `EtcdRights` has found that every release allows it.
         request: { kind: "leaseRevoke", value: LeaseRevocation.create(write.value) },
       };
     case "compact":
@@ -73,51 +72,59 @@ function toRequest(
   }
 }
 
-/** Returns a function that describes a command if only etcd can apply it. Call it in log order. */
-function createDoubtFinder({
+/**
+ * Returns a function that replaces a command by `NOTHING` if a full etcd refuses it, and by the kind
+ * "other" if only etcd can apply it. Call it in log order.
+ */
+function createEffectFinder({
   contents,
-  hasAlarm,
+  fullMembers,
   mayRepeat,
-}: TranslationOptions): (command: EtcdCommand) => string | undefined {
-  const hasAuth = contents.authState()?.enabled ?? false;
-  const admins = contents.users().filter(({ roles }) => roles.includes(ROOT));
-  const adminNames = new Set(admins.map(({ name }) => decodeUtf8(name)));
-  const usedLeases = new Set<bigint>();
+}: TranslationOptions): (command: EtcdCommand) => EtcdCommand {
+  const rights = new EtcdRights(contents);
+  const storedLeases = new Set(contents.leases().map(({ id }) => id));
+  const full = new Set(fullMembers);
+  let hasTakenSpace = false;
   return (command) => {
-    if (command.kind === "other") return command.what;
-    if (command.kind === "members") return "a change of members";
-    if (command.kind !== "write") return undefined;
+    if (command.kind === "members") return doubt("a change of members");
+    if (command.kind === "space") {
+      if (command.isFull) full.add(command.memberId);
+      else full.delete(command.memberId);
+      // If the database holds this entry, the alarm may have been on during those writes.
+      const isUnclear = mayRepeat && hasTakenSpace && !command.isFull;
+      return isUnclear
+        ? doubt("the end of an alarm that may have refused earlier writes")
+        : NOTHING;
+    }
+    if (command.kind !== "write") return command;
     const { write, requester } = command;
-    if (hasAlarm) return "a write during an alarm";
-    if (hasAuth && !adminNames.has(requester.user) && rightsDifferByRelease(write, requester)) {
-      return "a request whose permissions depend on etcd's release";
+    const isFull = full.size > 0;
+    const takesSpace = write.kind === "leaseGrant" || putsOf(write).length > 0;
+    // If the database holds this entry, it may come from before the alarm. It then changed no key.
+    const isGranted = mayRepeat && write.kind === "leaseGrant" && storedLeases.has(write.value.id);
+    if (isFull && takesSpace && !isGranted) {
+      // Only later releases count the puts of nested transactions.
+      return hasOnlyNestedPuts(write) ? doubt("a nested transaction during an alarm") : NOTHING;
+    }
+    if (rights.isDoubtful(write, requester, { isFull })) {
+      return doubt("a request whose permissions depend on etcd's release");
     }
     // A put that failed for lack of the lease would now find it in the database.
-    if (mayRepeat && write.kind === "leaseGrant" && usedLeases.has(write.value.id)) {
-      return "the grant of a lease that an earlier entry uses";
+    if (mayRepeat && write.kind === "leaseGrant" && rights.isLeaseUsed(write.value.id)) {
+      return doubt("the grant of a lease that an earlier entry uses");
     }
-    if (write.kind === "put") usedLeases.add(write.value.lease);
-    if (write.kind !== "txn") return undefined;
-    for (const id of leasesOf([...write.value.success, ...write.value.failure])) usedLeases.add(id);
-    return undefined;
+    hasTakenSpace ||= takesSpace && !isGranted;
+    rights.recordLeases(write);
+    return command;
   };
 }
 
-/** Earlier releases of etcd check fewer parts of a transaction, and let anybody revoke an empty lease. */
-function rightsDifferByRelease(write: Write, { user }: Requester): boolean {
-  if (write.kind === "leaseRevoke") return user === "";
-  if (write.kind !== "txn") return false;
-  return [...write.value.success, ...write.value.failure].some(
-    ({ request }) =>
-      request?.kind === "requestTxn" ||
-      (request?.kind === "requestPut" && (request.value.prevKv || request.value.lease !== 0n)),
-  );
+function doubt(what: string): EtcdCommand {
+  return { kind: "other", what };
 }
 
-function leasesOf(ops: readonly RequestOp[]): bigint[] {
-  return ops.flatMap(({ request }) => {
-    if (request?.kind === "requestPut") return [request.value.lease];
-    if (request?.kind !== "requestTxn") return [];
-    return leasesOf([...request.value.success, ...request.value.failure]);
-  });
+function hasOnlyNestedPuts(write: Write): boolean {
+  if (write.kind !== "txn") return false;
+  const { success, failure } = write.value;
+  return ![...success, ...failure].some(({ request }) => request?.kind === "requestPut");
 }
