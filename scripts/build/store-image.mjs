@@ -61,7 +61,8 @@ export async function writeStoreImage({ node, files, path }) {
     );
     const store = await ImageStore.open(join(scratch, "store"), realClock());
     const config = { Cmd: ["etcd"], ExposedPorts: { "2379/tcp": {}, "2380/tcp": {} } };
-    const image = await buildImage(store, `localhost/sagong-store:${SAGONG_VERSION}`, {
+    // kubeadm lets its users choose the repository and the tag, but always names the image etcd.
+    const image = await buildImage(store, `localhost/sagong/etcd:${SAGONG_VERSION}`, {
       folder,
       config,
     });
