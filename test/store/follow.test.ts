@@ -139,6 +139,11 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     await retryUntil("etcd is connected", LIMIT_MS, () => expectSameKeys(copy));
   });
 
+  it("refuses a promotion without a command that stops etcd", async () => {
+    expect((await kv(first, "follow", "promote")).stderr).toContain("add --allow-stale-reads");
+    await writeRandomly(1);
+  });
+
   it("lets etcd accept writes again if the command of a promotion fails", async () => {
     const outcome = await kv(first, "follow", "promote", "--", "false");
     expect(outcome.stderr).toContain("not promoted, and etcd accepts writes again");
@@ -175,7 +180,7 @@ describe.skipIf(!program || !findTool("openssl"))("a store that follows an etcd"
     const startRevision = await writeRandomly(5);
     const watch = copy.watch({ ...ALL, startRevision });
     const refusal = writeRandomly(Infinity).catch((error: unknown) => String(error));
-    const outcome = await kv(first, "follow", "promote");
+    const outcome = await kv(first, "follow", "promote", "--allow-stale-reads");
     expect(outcome.stdout + outcome.stderr).toContain("the store is writable");
     expect(await refusal).toContain("corrupt cluster");
     const last = (await source.range(ALL)).header?.revision ?? 0;

@@ -16,11 +16,16 @@ const { methods } = FollowService;
 /** A comparison reads all data of both sides, so `--command-timeout` does not apply. */
 const LONG_CALL_MS = 60 * 60_000;
 
+interface PromoteFlags {
+  readonly force?: boolean;
+  readonly allowStaleReads?: boolean;
+}
+
 export function addFollowCommands(program: Program, withSession: WithSession): void {
   const follow = addGroup(program, {
     name: "follow",
     description: "Manage a store that follows an etcd (sagong store --follow).",
-    examples: ["follow status", "follow compare", "follow promote"],
+    examples: ["follow status", "follow compare", "follow promote -- ./stop-etcd.sh"],
   });
   addCommand(follow, withSession, {
     name: "status",
@@ -34,20 +39,25 @@ export function addFollowCommands(program: Program, withSession: WithSession): v
     examples: ["follow compare"],
     run: compare,
   });
-  addCommand<{ readonly force?: boolean }>(follow, withSession, {
+  addCommand<PromoteFlags>(follow, withSession, {
     name: "promote",
     summary: "make the store writable, and its etcd read-only",
     description:
       "Compare the store with its etcd, make etcd refuse writes, copy the last writes, and make the store writable. " +
-      "A command after -- runs before the last step. Use it to stop etcd, so that no client reads old data there.",
+      "The command after -- runs before the last step. It must stop etcd, so that no client reads old data there.",
     usage: "[-- <command> [arguments]]",
-    examples: ["follow promote", "follow promote -- ./stop-etcd.sh"],
+    examples: ["follow promote -- ./stop-etcd.sh", "follow promote --force"],
     addFlags: (command) =>
-      command.option(
-        "--force",
-        "for an etcd that has stopped; writes that the store has not copied are lost",
-      ),
-    run: (session, words, { force = false }) => promote(session, words, force),
+      command
+        .option(
+          "--force",
+          "for an etcd that has stopped; writes that the store has not copied are lost",
+        )
+        .option(
+          "--allow-stale-reads",
+          "promote without a command; etcd serves old data until you stop it",
+        ),
+    run: (session, words, flags) => promote(session, words, flags),
   });
 }
 
@@ -73,7 +83,7 @@ async function compare(session: Session, words: readonly string[]): Promise<void
 async function promote(
   session: Session,
   command: readonly string[],
-  isForced: boolean,
+  { force: isForced = false, allowStaleReads = false }: PromoteFlags,
 ): Promise<void> {
   if (isForced) expectWords(command, 0, "follow promote --force accepts no command");
   const print = createPrinter(session);
@@ -85,6 +95,12 @@ async function promote(
     throw new KvError(
       KV_EXIT.failure,
       `the store cannot ask the etcd at ${before.sourceUrls.join(",")}: ${before.problem}; if etcd has stopped for good, add --force`,
+    );
+  }
+  if (!isForced && !allowStaleReads && command.length === 0) {
+    refuseArguments(
+      "follow promote has no command, expected one after -- that stops etcd; " +
+        "to let etcd serve old data until you stop it, add --allow-stale-reads",
     );
   }
   const revision = isForced ? 0 : await fence(session, command);
