@@ -80,14 +80,14 @@ describe.skipIf(!hasSites())("a closed machine's service", { timeout: 4 * WAIT_M
 
   it("lets machines join after their admission", async () => {
     const { a, b, c, worker } = site.servers;
-    await admin("init --service --firewall --encrypt --public-ports");
+    await admin("init --service --public-ports");
     await waitUntilReady(a);
     const join = await admin("token create --control-plane --print-join-command");
     expect((await b.run(`cd /srv && ${join}`)).stderr).toContain("sagong.dev/firewall-allow=");
     for (const server of [b, c, worker]) {
       await admin(`annotate nodes --all --overwrite sagong.dev/firewall-allow=${server.address}`);
       const command = server === worker ? await admin("token create --print-join-command") : join;
-      await server.runOrThrow(`cd /srv && ${command} --service --firewall --encrypt`);
+      await server.runOrThrow(`cd /srv && ${command} --service`);
       await waitUntilReady(server);
     }
     await admin("annotate nodes --all sagong.dev/firewall-allow-");

@@ -110,6 +110,31 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
       TEST_MS,
     );
 
+    it(
+      "is closed to strangers, encrypted and backed up without a flag",
+      async () => {
+        const { router } = plane.lan;
+        await router.runOrThrow(
+          "ip address add 192.0.2.1/32 dev br0 && ip route add 10.30.0.0/24 dev br0",
+        );
+        for (const [at, name] of NAMES.entries()) {
+          const address = `10.30.0.${at + 1}`;
+          await machine(name).runOrThrow("ip route add 192.0.2.1 dev eth0");
+          // curl ends with 7 if the machine refuses the connection, and with 28 if it does not answer.
+          const tryPort = async (port: number) =>
+            (await router.run(["curl", "--noproxy", "*", "-m2", `http://${address}:${port}`])).code;
+          expect([await tryPort(1), await tryPort(9153)]).toEqual([7, 28]);
+          await retryUntil(`${name} has two peers and a backup`, WAIT_MS, async () => {
+            expect((await machine(name).runOrThrow("wg show all peers")).split("\n")).toHaveLength(
+              2,
+            );
+            await machine(name).runOrThrow(`ls ${folder(name)}/backups/*.tar`);
+          });
+        }
+      },
+      TEST_MS,
+    );
+
     it("serves the metrics of all components to a Prometheus on another machine", async () => {
       for (const [place, text] of [
         ["http://10.30.0.1:2381/metrics", "etcd_server_has_leader 1"],

@@ -46,6 +46,8 @@ const OBJECTS = {
   ],
 };
 
+const KEPT_FLAGS = "--apiserver-arg allow-privileged=false";
+
 describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost control plane", () => {
   let plane: ControlPlane;
   const backup = (): string => plane.folder("cluster.tar");
@@ -58,7 +60,7 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
 
   beforeAll(async () => {
     plane = await ControlPlane.open({ a: "10.31.0.1", b: "10.31.0.2", c: "10.31.0.3" });
-    await plane.start("a", "init --node-name a --apiserver-cert-extra-sans api.test");
+    await plane.start("a", `init --node-name a --apiserver-cert-extra-sans api.test ${KEPT_FLAGS}`);
     for (const name of ["b", "c"]) {
       await plane.start(name, `${await plane.joinArguments("a")} --node-name ${name}`);
     }
@@ -97,7 +99,10 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
     "is rebuilt from a backup on new machines",
     async () => {
       await plane.destroy("c");
-      await plane.start("a", `init --node-name a --restore-from ${backup()}`);
+      // The backup is of a machine that joined, and has inherited the flag.
+      expect(await plane.start("a", `init --node-name a --restore-from ${backup()}`)).toContain(
+        "Kept from earlier starts: allow-privileged",
+      );
       expect(await nodes("a")).toBe("node/a");
       const servers = "get endpoints kubernetes -o jsonpath={.subsets[*].addresses[*].ip}";
       expect(await plane.kubectl("a", servers)).toBe("10.31.0.1");

@@ -1,6 +1,11 @@
 /** Parts of a cluster, for the command line. Not a public API. */
 export { waitUntil } from "./machine/control-plane-admin.js";
-export { FIREWALL_ALLOW, parseAllowedRanges } from "./firewall/allowed-ranges.js";
+export { readBackupFlags } from "./backup/backup-archive.js";
+export {
+  ADMISSION_COMMAND,
+  FIREWALL_ALLOW,
+  parseAllowedRanges,
+} from "./firewall/allowed-ranges.js";
 export { Firewall, removeFirewall } from "./firewall/firewall.js";
 export { updateProtection } from "./firewall/protection.js";
 export { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.js";

@@ -17,6 +17,8 @@ const ROUTER_ADDRESS = "10.10.0.254";
 const DATA = "/var/lib/sagong/data";
 const START_MS = 300_000;
 const NODE_FLAGS = ["--container-runtime=oci", `--data-dir=${DATA}`];
+/** The suite runs on the router, and calls the nodes' ports. A node of `sagong start` has no WireGuard. */
+const JOIN_FLAGS = [`--firewall-allow=${ROUTER_ADDRESS}`, "--no-encrypt"];
 const START_FLAGS = ["--members=1", "--network=pods", `--advertise-address=${FIRST.address}`];
 
 /**
@@ -72,7 +74,7 @@ export async function startCluster({ images, registryImages, folder, kubectl }) 
     const line = await first.runOrThrow(
       `KUBECONFIG=${DATA}/kubeconfig '${SAGONG.join("' '")}' token create --print-join-command`,
     );
-    await startNode(SECOND, line.slice(line.indexOf("join ")).split(" "));
+    await startNode(SECOND, [...line.slice(line.indexOf("join ")).split(" "), ...JOIN_FLAGS]);
   } catch (error) {
     await stop();
     throw error;

@@ -22,7 +22,13 @@ export const DATA = "/var/lib/sagong/data";
 export const WAIT_MS = 240_000;
 const POLL_MS = 1_000;
 const OWN_ADDRESS = "10.40.0.254";
-const FLAGS = ["--container-runtime=oci", `--data-dir=${DATA}`, "--firewall-allow=10.40.0.0/24"];
+/** WireGuard keeps the real time, so it would not follow the fast clock. */
+const FLAGS = [
+  "--container-runtime=oci",
+  "--no-encrypt",
+  `--data-dir=${DATA}`,
+  "--firewall-allow=10.40.0.0/24",
+];
 
 /** @param {string} name a letter */
 export const addressOf = (name) => `10.40.0.${name.charCodeAt(0) - 96}`;

@@ -10,7 +10,7 @@ const STEPPED_DAYS = 400;
 
 /** @param {string} site @param {{ days: number }} flags @param {import("./inside.mjs").Report} report */
 export async function runLongLife(site, { days }, report) {
-  const cluster = await Cluster.start(site);
+  const cluster = await Cluster.start(site, ["--backup-every=0"]);
   const { clock } = cluster;
   await cluster.join("d");
   await startWorkloads(cluster);

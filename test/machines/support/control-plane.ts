@@ -50,6 +50,7 @@ export class ControlPlane {
     const [first = ""] = Object.values(addresses);
     for (const one of lan.machines) {
       await one.runOrThrow(`ip route add default via ${first.replace(/\d+$/, "254")}`);
+      await one.runOrThrow("mkdir -p /run/wireguard && mount -t tmpfs own /run/wireguard");
     }
     return new ControlPlane(lan, options);
   }
@@ -118,6 +119,9 @@ export class ControlPlane {
         await once(child, "exit");
       }),
     );
+    // The wireguard-go of a killed machine ends with its device.
+    for (const one of this.lan.machines)
+      await one.runOrThrow("ip -o link | grep -o 'sagong-w[^:@]*' | xargs -rn1 ip link delete");
     await this.lan.close();
     removeTreeSync(this.#dir);
   }
@@ -126,7 +130,7 @@ export class ControlPlane {
     const { isSingle = true, programOf = () => PROGRAM } = this.#options;
     const program = `${process.execPath} ${programOf(name)}`;
     const mode = isSingle ? "--single " : "";
-    const words = `exec ${program} ${line} ${mode}--data-dir ${this.folder(name)}`;
+    const words = `exec ${program} ${line} ${mode}--firewall-allow 10.30.0.0/15 --data-dir ${this.folder(name)}`;
     const [entrance, ...args] = [...this.machine(name).prefix, "sh", "-c", words];
     const child = spawn(entrance ?? "", args, { stdio: ["ignore", "pipe", "pipe"] });
     const one = { child, output: "" };

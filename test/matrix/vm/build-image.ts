@@ -13,7 +13,7 @@ const PACKAGES = [
   "dbus dbus-user-session libpam-systemd ca-certificates procps",
   // The packages that the docs ask a user to install.
   "runc attr iproute2 iptables nftables conntrack containernetworking-plugins uidmap passt",
-  "slirp4netns",
+  "slirp4netns wireguard-tools",
   // Tools of the tests.
   "busybox-static curl e2fsprogs openssl vde-switch vde-wirefilter",
 ].flatMap((names) => names.split(" "));

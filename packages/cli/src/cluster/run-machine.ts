@@ -5,6 +5,7 @@ import { type Io, RESTART_VARIABLE } from "@sagong/base/terminal";
 import { requireWireguard } from "@sagong/node";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
+  ADMISSION_COMMAND,
   applyPublicPorts,
   type ClusterDependencies,
   checkLimits,
@@ -12,6 +13,7 @@ import {
   type ClusterLayout,
   type FirstMachineOptions,
   joinCommands,
+  type KeptFlags,
   type OpenedMachine,
   type Protection,
   readKeptFlags,
@@ -80,7 +82,7 @@ export async function runMachine(
         // Other users may read the journal of a service.
         given.skipTokenPrint || RESTART_VARIABLE in io.env
           ? "To add a machine, type `sagong token create --control-plane --print-join-command`.\n\n"
-          : formatJoinAdvice(await joinCommands(layout, { clock, signal: io.signal })),
+          : formatJoinAdvice(await joinCommands(layout, { clock, signal: io.signal }), given.kept),
       );
     const start = (_: ClusterLayout, around: ClusterDependencies): Promise<RunningCluster> =>
       startMachine(machine, { ...around, isSingle: given.single });
@@ -163,14 +165,29 @@ ${joinAdvice}${hostProcessesAdvice(containerRuntime)}Ctrl-C stops this machine w
 `;
 }
 
-function formatJoinAdvice(join: { readonly controlPlane: string; readonly node: string }): string {
-  return `To add a machine to the control plane, run this on it within two hours (three machines tolerate the loss of one):
+/** The commands repeat this machine's choices, so that the whole cluster has the same protections. */
+function formatJoinAdvice(
+  join: { readonly controlPlane: string; readonly node: string },
+  { firewall, firewallAllow, encrypt, hostProcesses }: KeptFlags,
+): string {
+  const flags = [
+    firewall === false ? " --no-firewall" : "",
+    firewall && firewallAllow?.length ? ` --firewall-allow ${firewallAllow.join()}` : "",
+    encrypt === false ? " --no-encrypt" : "",
+    hostProcesses === "never" ? " --host-processes=never" : "",
+  ].join("");
+  const admission = `The firewall admits only this cluster${firewallAllow?.length ? ` and ${firewallAllow.join(", ")}` : ""}. Before another machine joins, admit it here:
 
-  ${join.controlPlane}
+  ${ADMISSION_COMMAND}
+
+`;
+  return `${firewall ? admission : ""}To add a machine to the control plane, run this on it within two hours (three machines tolerate the loss of one):
+
+  ${join.controlPlane}${flags}
 
 To add a machine that only runs pods, run this on it within a day:
 
-  ${join.node}
+  ${join.node}${flags}
 
 `;
 }

@@ -38,8 +38,8 @@ interface Flags extends MachineFlags {
 
 const EXAMPLES = `
 Examples:
-  sagong init
-      prints the commands for the other machines
+  sagong init --firewall-allow 10.0.0.0/24
+      admits this network, and prints the commands for the other machines
   sagong init --advertise-address 10.0.0.1
       for a machine with several addresses
   sagong init --control-plane-endpoint api.example.com:6443
@@ -47,7 +47,7 @@ Examples:
   sagong init --service
       let systemd start it with the machine
   sagong init --backup-dir /var/backups/sagong
-      twice a day
+      on another disk, twice a day
   sagong init --restore-from cluster.backup
       on a new machine
   sagong init --apiserver-arg enable-admission-plugins=AlwaysPullImages
@@ -84,7 +84,7 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     .addHelpText("after", EXAMPLES);
   const exit =
     parseArguments(addForgetFlag(program), args) ??
-    applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io);
+    (await applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io));
   if (exit !== undefined) return exit;
   const flags = program.opts<Flags>();
   const settings = parseApiServerArgs(flags.apiserverArg ?? [], { command: "init", io });
@@ -97,7 +97,9 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
   return runForegroundCommand({ command: "init", dataDir, start }, io, async () => {
     checkMachine(flags);
     if (flags.service)
-      return io.out(await installService({ words: ["init", ...args], dataDir }, io));
+      return io.out(
+        await installService({ words: ["init", ...args, ...flags.defaults], dataDir }, io),
+      );
     const options = machineOptions(dataDir, flags.advertiseAddress, flags);
     if (saveChangedApiServerFlags(options, flags, io)) return;
     const dependencies = { clock, signal: io.signal, say: progress.say };

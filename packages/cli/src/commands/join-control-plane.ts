@@ -21,6 +21,7 @@ import {
   runMachine,
   saveChangedApiServerFlags,
 } from "../cluster/run-machine.js";
+import { mergeApiServerArgs } from "../daemon/kept-flags.js";
 import { runtimeChoice } from "../daemon/runtime-flags.js";
 
 export interface ControlPlaneFlags extends MachineFlags {
@@ -73,5 +74,16 @@ async function joinOrResume(
   const { token, discoveryTokenCaCertHash: hashes } = flags;
   const wanted = { endpoint, address, nodeName: name, token, hashes };
   const found = await findControlPlane(wanted, dependencies);
-  return joinMachine({ ...machine, name }, found, dependencies);
+  // An API server without the cluster's flags would store secrets in clear text, or admit more.
+  const { merged } = mergeApiServerArgs(
+    found.settings.apiServerArgs,
+    flags.apiserverArg,
+    flags.forget,
+  );
+  if (typeof parseApiServerArgs(merged, { command: "join", io }) === "number") {
+    throw new ClusterError(
+      `Cannot join with the cluster's API server flags: ${merged.join(" ")}; copy their files from another machine, change one with --apiserver-arg, or remove it with --forget`,
+    );
+  }
+  return joinMachine({ ...machine, name, apiServerArgs: merged }, found, dependencies);
 }

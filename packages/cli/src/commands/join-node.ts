@@ -16,7 +16,7 @@ import {
   SERVER_NAME,
 } from "@sagong/network/balancer";
 import { startProxy } from "@sagong/network/proxy";
-import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
+import { hostEnvironment, type NodeAgent, requireWireguard, startNodeAgent } from "@sagong/node";
 import { nodeStoreFolder, readDockerConfig } from "@sagong/node/images";
 import {
   hostSecrets,
@@ -115,6 +115,7 @@ async function startNode(
   const { clock } = around;
   const { dataDir } = flags;
   requirePodNetworks({ binDirs: flags.cniBinDir });
+  if (flags.encrypt) requireWireguard();
   const node = await withActivity(io, "Joining the cluster", () =>
     joinCluster(
       {

@@ -9,6 +9,7 @@ import {
   type Io,
   printError,
 } from "@sagong/base/terminal";
+import { requireWireguard } from "@sagong/node";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { installService, isMachineFolder, SECRET_FLAGS } from "@sagong/orchestrator/service";
@@ -53,7 +54,7 @@ const NODE_FOLDER = "./.sagong-node";
 export async function joinCommand(args: readonly string[], io: Io): Promise<number> {
   const program = addForgetFlag(declareFlags(io));
   const exit =
-    parseArguments(program, args) ?? applyKeptFlags(program, folderOf(program.opts()), io);
+    parseArguments(program, args) ?? (await applyKeptFlags(program, folderOf(program.opts()), io));
   if (exit !== undefined) return exit;
   const flags = withTokenFromFile(program.opts<Flags>(), io);
   if (!flags) return EXIT_USAGE;
@@ -210,12 +211,13 @@ function joinAsService(
   const dataDir = folderOf(flags);
   return runForegroundCommand({ command: "join", dataDir }, io, async () => {
     requirePodNetworks({ binDirs: flags.cniBinDir });
+    if (flags.encrypt) requireWireguard();
     // systemd would endlessly restart a command that cannot succeed.
     if (server === undefined && !isMachineFolder(dataDir))
       throw new ClusterError(
         `Cannot join: ${dataDir} has not joined a cluster yet, expected HOST:PORT and --token`,
       );
-    io.out(await installService({ words: ["join", ...args], dataDir }, io));
+    io.out(await installService({ words: ["join", ...args, ...flags.defaults], dataDir }, io));
   });
 }
 

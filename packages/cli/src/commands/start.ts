@@ -138,7 +138,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   const program = declareFlags(io);
   const exit =
     parseArguments(program, args) ??
-    applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io);
+    (await applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io));
   if (exit !== undefined) return exit;
   const { experimentalTransport: transport, ...rest } = program.opts<Flags>();
   const apiServerArgs = rest.apiserverArg ?? [];

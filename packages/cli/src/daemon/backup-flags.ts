@@ -33,7 +33,7 @@ export function addBackupFlags(program: Program): Program {
     )
     .option(
       "--backup-every <duration>",
-      "interval of backups; 0: none (default: 12h)",
+      "interval of backups; 0: none (default: 12h; a new machine without backup flags keeps 7 daily ones in its data folder)",
       parseInterval,
     )
     .option(

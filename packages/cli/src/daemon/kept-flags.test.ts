@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { typeCommand } from "@sagong/base/testing";
@@ -31,7 +31,8 @@ async function declare(name: Name): Promise<Program> {
 async function start(name: Name, ...args: readonly string[]): Promise<KeptFlags | string> {
   const program = await declare(name);
   const { code, err } = await typeCommand(
-    async (_, io) => parseArguments(program, args) ?? applyKeptFlags(program, dataDir, io) ?? 0,
+    async (_, io) =>
+      parseArguments(program, args) ?? (await applyKeptFlags(program, dataDir, io)) ?? 0,
     [],
   );
   if (code !== 0) return err;
@@ -68,6 +69,7 @@ it.each(["start", "init", "join"] as const)(
 it("a start changes or removes only the flags that it names", async () => {
   const apiServer = ["a=1", "b=1", "b=2", "c=1"].map((arg) => `--apiserver-arg=${arg}`);
   await start("init", "--firewall", "--encrypt", "--host-processes=never", ...apiServer);
+  writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"hasRun":true}');
   await start("init", "--no-encrypt", "--forget=host-processes,a", "--apiserver-arg=b=3");
   expect(await start("init")).toMatchObject({
     firewall: true,
@@ -77,6 +79,14 @@ it("a start changes or removes only the flags that it names", async () => {
   });
   await start("init", "--apiserver-arg=");
   expect(await start("init")).toMatchObject({ firewall: true, apiserverArg: [] });
+});
+
+it.each(["init", "join"] as const)("%s closes and encrypts only a new machine", async (name) => {
+  expect(await start(name)).toMatchObject({ firewall: true, encrypt: true });
+  expect(await start(name, "--no-encrypt")).toMatchObject({ firewall: true, encrypt: false });
+  rmSync(`${dataDir}/protection.json`);
+  writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"hasRun":true}');
+  expect(await start(name)).toMatchObject({ defaults: [] });
 });
 
 it("a given runtime replaces an earlier endpoint, but cannot override --host-processes=never", async () => {

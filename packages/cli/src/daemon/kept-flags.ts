@@ -4,9 +4,10 @@
  */
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
-import { type KeptFlags, readKeptFlags } from "@sagong/orchestrator/parts";
+import { type KeptFlags, readBackupFlags, readKeptFlags } from "@sagong/orchestrator/parts";
 import type { Command as Program, Option } from "commander";
 import { parseCommaList } from "../command-line.js";
+import { protectNewMachine } from "./protection-flags.js";
 import { findRuntimeConflict } from "./runtime-flags.js";
 
 export interface KeepingFlags {
@@ -14,6 +15,9 @@ export interface KeepingFlags {
   readonly kept: KeptFlags;
   /** Whether the command line sets or removes flags of the API server. */
   readonly hasApiServerFlags?: boolean;
+  readonly forget?: readonly string[];
+  /** The flags that a new machine gets by default. */
+  readonly defaults: readonly string[];
 }
 
 const KEPT: ReadonlySet<string> = new Set<keyof KeptFlags>([
@@ -49,10 +53,20 @@ export function addForgetFlag(program: Program): Program {
  * Sets each omitted flag of the parsed program to its earlier value. Returns undefined if the
  * command should continue. Otherwise an error was printed, and the result is the exit code.
  */
-export function applyKeptFlags(program: Program, dataDir: string, io: Io): number | undefined {
+export async function applyKeptFlags(
+  program: Program,
+  dataDir: string,
+  io: Io,
+): Promise<number | undefined> {
+  const { restoreFrom } = program.opts<{ readonly restoreFrom?: string }>();
+  const isMachine = program.name() !== "sagong start";
   let earlier: KeptFlags;
   try {
-    earlier = readKeptFlags(dataDir);
+    earlier =
+      isMachine && restoreFrom !== undefined
+        ? await readBackupFlags(restoreFrom)
+        : readKeptFlags(dataDir);
+    program.setOptionValue("defaults", isMachine ? protectNewMachine(program, dataDir) : []);
   } catch (error) {
     printError(io, `${program.name()}: ${errorText(error)}`);
     return EXIT_FAILURE;
@@ -71,6 +85,22 @@ export function isKeptFlag(program: Program, flag: string): boolean {
   return flag === "--forget" || keptOptions(program).some(({ long }) => long === flag);
 }
 
+/** Each given flag replaces the earlier ones of its name. `--apiserver-arg ''` gives an empty list. */
+export function mergeApiServerArgs(
+  earlier: readonly string[] = [],
+  given: readonly string[] | undefined,
+  forget: readonly string[] = [],
+): { readonly remaining: readonly string[]; readonly merged: readonly string[] } {
+  const replaced = new Set([...forget, ...(given ?? []).map(flagName)]);
+  const isCleared = given?.length === 0 || forget.includes("apiserver-arg");
+  const remaining = isCleared ? [] : earlier.filter((arg) => !replaced.has(flagName(arg)));
+  // Sorted, so that a later command can compare its flags with the running cluster's.
+  const merged = [...remaining, ...(given ?? [])].toSorted((a, b) =>
+    flagName(a).localeCompare(flagName(b)),
+  );
+  return { remaining, merged };
+}
+
 function keptOptions(program: Program): readonly Option[] {
   // For `init`, the address is in the machine's record, and the flag moves the machine.
   const isMove = (option: Option): boolean =>
@@ -82,9 +112,7 @@ function keptOptions(program: Program): readonly Option[] {
 
 /** Returns the names of the added flags. */
 function mergeFlags(program: Program, earlier: KeptFlags): readonly string[] {
-  const { forget = [], apiserverArg: given } = program.opts<
-    KeptFlags & { readonly forget?: readonly string[] }
-  >();
+  const { forget = [], apiserverArg: given } = program.opts<KeptFlags & KeepingFlags>();
   const isGiven = (key: string): boolean =>
     (program.getOptionValueSource(key) ?? "default") !== "default";
   const dropped = new Set(forget);
@@ -104,14 +132,8 @@ function mergeFlags(program: Program, earlier: KeptFlags): readonly string[] {
     if (isGiven(key)) kept[key] = program.getOptionValue(key);
   }
   if (given ?? earlier.apiserverArg) {
-    // `--apiserver-arg ''` is an empty list.
-    const before = given?.length === 0 || dropped.has("apiserver-arg") ? [] : earlier.apiserverArg;
-    const replaced = new Set([...dropped, ...(given ?? []).map(flagName)]);
-    const remaining = (before ?? []).filter((arg) => !replaced.has(flagName(arg)));
-    // Sorted, so that a later command can compare its flags with the running cluster's.
-    kept["apiserverArg"] = [...remaining, ...(given ?? [])].toSorted((a, b) =>
-      flagName(a).localeCompare(flagName(b)),
-    );
+    const { remaining, merged } = mergeApiServerArgs(earlier.apiserverArg, given, forget);
+    kept["apiserverArg"] = merged;
     const isChanged = given !== undefined || remaining.length !== earlier.apiserverArg?.length;
     program.setOptionValueWithSource(
       "apiserverArg",

@@ -1,14 +1,16 @@
 /** The flags with which `sagong init` and `sagong join` protect a machine in a public network. */
-import { parseAllowedRanges } from "@sagong/orchestrator/parts";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { parseAllowedRanges, readRecord } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 
 export function addProtectionFlags(program: Program): Program {
   return program
     .option(
       "--firewall",
-      "close Sagong's own ports to all but the cluster's nodes and pods; later starts keep this",
+      "close Sagong's own ports to all but the cluster's nodes and pods (default for a new machine)",
     )
-    .option("--no-firewall", "open these ports again")
+    .option("--no-firewall", "leave these ports open to everybody")
     .addOption(
       new Option(
         "--firewall-allow <ranges>",
@@ -19,9 +21,23 @@ export function addProtectionFlags(program: Program): Program {
     )
     .option(
       "--encrypt",
-      "encrypt the traffic of pods between machines with WireGuard; later starts keep this",
+      "encrypt the traffic of pods between machines with WireGuard (default for a new machine)",
     )
-    .option("--no-encrypt", "stop encrypting this traffic");
+    .option("--no-encrypt", "send this traffic in clear text");
+}
+
+/**
+ * Turns the protections on for a machine that has never run, unless the command line turns them off.
+ * Returns the added flags. A machine of an earlier release keeps running as it is.
+ */
+export function protectNewMachine(program: Program, dataDir: string): readonly string[] {
+  const record = readRecord(dataDir);
+  if (record ? record.hasRun !== false : existsSync(join(dataDir, "membership.json"))) return [];
+  const omitted = ["firewall", "encrypt"].filter(
+    (key) => program.getOptionValueSource(key) !== "cli",
+  );
+  for (const key of omitted) program.setOptionValueWithSource(key, true, "implied");
+  return omitted.map((key) => `--${key}`);
 }
 
 function parseRanges(text: string, earlier: readonly string[] = []): readonly string[] {

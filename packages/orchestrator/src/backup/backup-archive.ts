@@ -1,9 +1,10 @@
 /**
  * The backup of a control plane: one tar archive with everything that new machines need.
  *
- *   cluster.json   the record of the machine's data folder: network, API server flags
- *   pki/…          the keys that all machines of the control plane share
- *   snapshot.db    the store, in the format of `etcdctl snapshot save`
+ *   cluster.json     the record of the machine's data folder: network, API server flags
+ *   protection.json  the other flags that its starts keep; not in backups of 0.3.0
+ *   pki/…            the keys that all machines of the control plane share
+ *   snapshot.db      the store, in the format of `etcdctl snapshot save`
  *
  * The archive gives full control of the cluster, so only its owner can read the file.
  */
@@ -16,14 +17,17 @@ import { replaceFileDurably } from "@sagong/base/real";
 import type { SharedKeys } from "@sagong/client/pki";
 import { readTar, TAR_END, tarHeader, type TarItem, tarPadding } from "@sagong/node/images";
 import { type ClusterRecord, parseRecord } from "../layout/cluster-record.js";
+import type { KeptFlags } from "../layout/kept-flags.js";
 import { ClusterError } from "../layout/options.js";
 
 export interface BackupContents {
   readonly record: ClusterRecord;
   readonly keys: SharedKeys;
+  readonly flags?: KeptFlags | undefined;
 }
 
 const RECORD = "cluster.json";
+const FLAGS = "protection.json";
 const KEYS = "pki/";
 const SNAPSHOT = "snapshot.db";
 const OWNER_ONLY = 0o600;
@@ -33,11 +37,12 @@ const TEXT_BYTES_MAX = 1024 * 1024;
 /** Resolves with the size in bytes when the archive is on disk. Until then it is named `<path>.part`. */
 export async function writeArchive(
   path: string,
-  { record, keys }: BackupContents,
+  { record, keys, flags }: BackupContents,
   snapshotPath: string,
 ): Promise<number> {
   const texts = {
     [RECORD]: `${JSON.stringify(record)}\n`,
+    ...(flags && { [FLAGS]: `${JSON.stringify(flags)}\n` }),
     ...Object.fromEntries(Object.entries(keys).map(([name, key]) => [`${KEYS}${name}`, key])),
   };
   return await replaceFileDurably(path, (file) => writeFile(file, archiveOf(texts, snapshotPath)));
@@ -49,12 +54,14 @@ export async function writeArchive(
  */
 export async function readArchive(path: string, snapshotPath?: string): Promise<BackupContents> {
   let record: ClusterRecord | undefined;
+  let flags: KeptFlags | undefined;
   let hasSnapshot = false;
   const keys: Record<string, string> = {};
   try {
     for await (const item of readTar(createReadStream(path))) {
       const { name } = item.entry;
       if (name === RECORD) record = recordOf(await textOf(item));
+      else if (name === FLAGS) flags = JSON.parse(await textOf(item));
       else if (name.startsWith(KEYS)) keys[name.slice(KEYS.length)] = await textOf(item);
       else if (name === SNAPSHOT) {
         hasSnapshot = true;
@@ -64,7 +71,7 @@ export async function readArchive(path: string, snapshotPath?: string): Promise<
         }
       }
     }
-    if (record && hasSnapshot) return { record, keys };
+    if (record && hasSnapshot) return { record, keys, flags };
     throw new Error(`it contains no ${record ? SNAPSHOT : RECORD}`);
   } catch (error) {
     throw new ClusterError(
@@ -72,6 +79,12 @@ export async function readArchive(path: string, snapshotPath?: string): Promise<
       { cause: error },
     );
   }
+}
+
+/** The flags that a machine inherits from its backup. Rejects like `readArchive()`. */
+export async function readBackupFlags(path: string): Promise<KeptFlags> {
+  const { record, flags } = await readArchive(path);
+  return { ...flags, apiserverArg: record.machine?.apiServerArgs };
 }
 
 async function* archiveOf(

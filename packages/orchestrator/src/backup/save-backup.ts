@@ -5,6 +5,7 @@ import { RpcError } from "@sagong/rpc";
 import { readRecord } from "../layout/cluster-record.js";
 import { isInUse } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
+import { readKeptFlags } from "../layout/kept-flags.js";
 import { type ClusterLayout, clusterLayout } from "../layout/layout.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
@@ -43,7 +44,8 @@ export async function saveBackup(
   const snapshotPath = `${path}.part.db`;
   try {
     await saveStore(layout, snapshotPath, dependencies);
-    return await writeArchive(path, { record, keys: readSharedKeys(layout.pkiDir) }, snapshotPath);
+    const contents = { record, keys: readSharedKeys(layout.pkiDir), flags: readKeptFlags(dataDir) };
+    return await writeArchive(path, contents, snapshotPath);
   } finally {
     await rm(snapshotPath, { force: true });
   }

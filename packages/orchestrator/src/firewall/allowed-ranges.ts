@@ -4,8 +4,10 @@ import { parseRange, rangeText } from "@sagong/api/meta";
 /** Annotation of the machine's own node. Its value has the format of `--firewall-allow`. */
 export const FIREWALL_ALLOW = "sagong.dev/firewall-allow";
 
+export const ADMISSION_COMMAND: string = `sagong annotate nodes --all --overwrite ${FIREWALL_ALLOW}=ADDRESS`;
+
 /** The cure for a join that gets no answer. */
-export const ADMISSION_ADVICE: string = `If the cluster runs with --firewall, admit this machine's address there first: sagong annotate nodes --all --overwrite ${FIREWALL_ALLOW}=ADDRESS`;
+export const ADMISSION_ADVICE: string = `A cluster of \`sagong init\` is closed, so admit this machine's address there first: ${ADMISSION_COMMAND}`;
 
 export interface AllowedRanges {
   /** In canonical notation, which is safe in a rule. */

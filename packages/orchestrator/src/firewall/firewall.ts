@@ -10,6 +10,7 @@ import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
 import { Nftables } from "@sagong/network/nftables";
+import { ClusterError } from "../layout/options.js";
 import { FIREWALL_ALLOW, parseAllowedRanges } from "./allowed-ranges.js";
 import {
   type ClosedDestinations,
@@ -81,7 +82,12 @@ export class Firewall {
     dependencies: FirewallDependencies,
   ): Promise<Firewall> {
     const firewall = new Firewall(options, dependencies);
-    await firewall.#apply();
+    await firewall.#apply().catch((cause: unknown) => {
+      throw new ClusterError(
+        `Cannot close Sagong's ports: ${errorText(cause)}; use a kernel with all modules of nftables, or leave the ports open with --no-firewall`,
+        { cause },
+      );
+    });
     firewall.#nodes.start();
     firewall.#loops.push(
       firewall.#repeat("update its rules", SYNC_MS, () => firewall.#sync()),

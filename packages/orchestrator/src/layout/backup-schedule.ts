@@ -12,6 +12,9 @@ export interface BackupSchedule {
   readonly keep: number;
 }
 
+/** The schedule of a new machine without flags: a week of daily backups in its data folder. */
+export const DAILY_BACKUPS: BackupSchedule = { everyMs: 86_400_000, keep: 7 };
+
 /** Parses the schedule in a record. Returns undefined if the value has an unexpected format. */
 export function readSchedule(value: unknown): BackupSchedule | undefined {
   if (!isRecord(value)) return undefined;

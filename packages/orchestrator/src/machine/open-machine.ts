@@ -12,6 +12,7 @@ import { randomUUID } from "node:crypto";
 import type { Clock } from "@sagong/base";
 import { makeStoreCertificates, type SharedKeys, writeSharedKeys } from "@sagong/client/pki";
 import type { FoundControlPlane } from "../joining/join-control-plane.js";
+import { DAILY_BACKUPS } from "../layout/backup-schedule.js";
 import { checkPorts } from "../layout/check-ports.js";
 import { claimDataDir } from "../layout/claim-data-dir.js";
 import { readMachineRecord, recordedNetwork, recordMachine } from "../layout/cluster-record.js";
@@ -177,6 +178,7 @@ export function newFirstMachineRecord(name: string, address: string): MachineRec
     standing: "member",
     initialCluster,
     storeEndpoints: [],
+    backups: DAILY_BACKUPS,
   };
 }
 

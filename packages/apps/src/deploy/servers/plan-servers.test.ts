@@ -112,6 +112,8 @@ describe("planSetUp()", () => {
   const plan = (request: Partial<SetUpRequest>) =>
     planSetUp({ cluster: undefined, added, members: [], archives, ...request });
 
+  const OPEN = ["--no-firewall", "--no-encrypt"];
+
   it.each([
     ["a new cluster", {}, ["--firewall", "--encrypt"], ["wireguard-tools"]],
     [
@@ -120,12 +122,12 @@ describe("planSetUp()", () => {
       ["--firewall", "--encrypt"],
       ["wireguard-tools"],
     ],
-    ["an open cluster", { cluster: existing("release=first") }, [], []],
+    ["an open cluster", { cluster: existing("release=first") }, OPEN, []],
     ["the first release's archive", { archives: first }, [], []],
     [
       "Node 26",
       { cluster: existing(""), archives: { ...archives, packages: ["libatomic1"] } },
-      [],
+      OPEN,
       ["libatomic1"],
     ],
   ])("chooses flags and packages for %s", (_, request, flags, missing) => {

@@ -66,8 +66,10 @@ export function planSetUp(request: SetUpRequest): SetUpPlan {
 }
 
 function chooseFlags({ cluster, archives, secure }: SetUpRequest): readonly string[] {
-  if (cluster && !secure) return secureFlagsOf(cluster.facts);
-  return archives.isFirstRelease ? [] : SECURE_FLAGS;
+  if (archives.isFirstRelease) return [];
+  // A new server of an open cluster is like the others, until --secure changes them all.
+  const wanted = cluster && !secure ? secureFlagsOf(cluster.facts) : SECURE_FLAGS;
+  return SECURE_FLAGS.map((flag) => (wanted.includes(flag) ? flag : flag.replace("--", "--no-")));
 }
 
 function isUp({ facts, node }: Member): boolean {

@@ -236,7 +236,7 @@ export class NodeNetwork {
 function requireEncryption({ hasRoutes }: NodeNetworkOptions): void {
   if (!hasRoutes)
     throw new Error(
-      "Cannot use --encrypt: other CNI plug-ins connect the pods; use their encryption",
+      "Cannot encrypt the traffic of pods: other CNI plug-ins connect them; use their encryption, and --no-encrypt",
     );
   requireWireguard();
 }

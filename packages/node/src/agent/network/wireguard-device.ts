@@ -2,6 +2,7 @@
  * A node's WireGuard device: the kernel's, or else that of wireguard-go. Both outlive the agent.
  * The private key is only in the device and in the agent's memory, and travels through pipes.
  */
+import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { errorText, urlHost } from "@sagong/base";
@@ -69,8 +70,19 @@ export class WireguardDevice {
 }
 
 export function requireWireguard(): void {
-  if (findExecutable("wg", toolFolders()) !== undefined) return;
-  throw new Error("Cannot use --encrypt: there is no wg on this machine; install wireguard-tools");
+  const has = (name: string): boolean => findExecutable(name, toolFolders()) !== undefined;
+  const refuse = (missing: string, cure: string): never => {
+    throw new Error(
+      `Cannot encrypt the traffic of pods: there is no ${missing} on this machine; install ${cure}, or send it in clear text with --no-encrypt`,
+    );
+  };
+  if (!has("wg")) refuse("wg", "wireguard-tools");
+  if (has("wireguard-go") || existsSync("/sys/module/wireguard")) return;
+  if (
+    spawnSync(findExecutable("modprobe", toolFolders()) ?? "modprobe", ["-nq", "wireguard"])
+      .status !== 0
+  )
+    refuse("WireGuard", "wireguard-go");
 }
 
 /** A node with an invalid key gets no peer, so packets to it are dropped. */
