@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Logger, seededRandom, silentLogger } from "@sagong/base";
+import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { StartApiServerOptions } from "../src/server/api-server-options.js";
@@ -22,10 +22,9 @@ const LOOPBACK = Object.values(networkInterfaces()).some((all) =>
   : "127.0.0.1";
 
 /** Starts a server, and returns a function that requests a path and returns the status. */
-async function start(options: Partial<StartApiServerOptions> = {}, log: Partial<Logger> = {}) {
+async function start(options: Partial<StartApiServerOptions> = {}) {
   const dir = mkdtempSync(join(tmpdir(), "sagong-ready-"));
   const store = await openOneMemberStore();
-  const logger: Logger = { ...silentLogger, with: () => logger, ...log };
   const server = await startApiServer(
     {
       storeChannels: [store.memoryChannel()],
@@ -36,7 +35,7 @@ async function start(options: Partial<StartApiServerOptions> = {}, log: Partial<
       version: "0.0.0",
       ...options,
     },
-    { clock: realClock(), random: seededRandom(1), logger },
+    { clock: realClock(), random: seededRandom(1), logger: silentLogger },
   );
   onTestFinished(async () => {
     await server.close();
@@ -72,16 +71,15 @@ it("a ready API server has created the initial namespaces", async () => {
 }, 120_000);
 
 it.each([
-  [undefined, 200, true],
-  [false, 401, false],
+  [undefined, 401, 200],
+  [false, 401, 401],
+  [true, 200, 200],
 ])(
-  "with AlwaysAllow and anonymous: %s, a request without a user gets %i, and the log warns: %s",
-  async (anonymous, code, isWarned) => {
-    const warn = vi.fn<(message: string) => void>();
+  "with AlwaysAllow and anonymous: %s, a request without a user gets %i for the API and %i for health",
+  async (anonymous, api, health) => {
     const authorization = [{ type: "RBAC" }, { type: "AlwaysAllow" }] as const;
-    const statusOf = await start({ authorization, authentication: { anonymous } }, { warn });
-    expect(await statusOf("/api", {})).toBe(code);
-    expect(warn.mock.calls.some(([message]) => message.includes("AlwaysAllow"))).toBe(isWarned);
+    const statusOf = await start({ authorization, authentication: { anonymous } });
+    expect([await statusOf("/api", {}), await statusOf("/livez", {})]).toEqual([api, health]);
   },
   120_000,
 );

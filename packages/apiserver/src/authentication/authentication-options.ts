@@ -9,6 +9,8 @@ export interface AuthenticationOptions {
   readonly apiAudiences?: readonly string[] | undefined;
   /** Whether requests without credentials are treated as an anonymous user. Default: true. */
   readonly anonymous?: boolean | undefined;
+  /** The paths for anonymous requests, if neither `anonymous` nor a file decides. Default: all. */
+  readonly anonymousPaths?: readonly string[] | undefined;
   /** Whether to accept bootstrap tokens, which machines use to join. Default: true. */
   readonly bootstrapTokens?: boolean | undefined;
   /** CA whose client certificates are accepted, in addition to the cluster's own. */

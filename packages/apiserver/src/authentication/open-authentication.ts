@@ -123,14 +123,15 @@ export async function openAuthentication(
 }
 
 function anonymousOf(
-  { anonymous }: AuthenticationOptions,
+  { anonymous, anonymousPaths }: AuthenticationOptions,
   configured: AnonymousSettings | undefined,
 ): AnonymousAuthenticator | undefined {
   if (configured && anonymous !== undefined)
     throw new AuthenticationOptionsError(
       "anonymous: Forbidden: --anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file",
     );
-  const { enabled, conditions = [] } = configured ?? { enabled: anonymous ?? true };
+  if (!configured && anonymous === undefined) return new AnonymousAuthenticator(anonymousPaths);
+  const { enabled, conditions = [] } = configured ?? { enabled: anonymous };
   const paths = conditions.map(({ path }) => path);
   return enabled ? new AnonymousAuthenticator(paths.length > 0 ? paths : undefined) : undefined;
 }

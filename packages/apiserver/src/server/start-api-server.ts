@@ -73,10 +73,17 @@ export async function startApiServer(
   }
 }
 
-/** kube-apiserver turns anonymous requests off instead. Released versions accept them, and machines need them to join. */
-const ANONYMOUS_HAS_ALL_RIGHTS =
-  "with the authorizer AlwaysAllow, anonymous requests have every right: refuse them with " +
-  "--anonymous-auth=false, or limit them in --authentication-config";
+/**
+ * The paths for anonymous requests under AlwaysAllow, which would give them every right.
+ * kube-apiserver refuses them all, but health checks and new machines have no user.
+ */
+const PUBLIC_PATHS = [
+  "/healthz",
+  "/livez",
+  "/readyz",
+  "/version",
+  "/api/v1/namespaces/kube-public/configmaps/cluster-info",
+];
 
 async function openApiServer(
   options: StartApiServerOptions,
@@ -95,10 +102,12 @@ async function openApiServer(
   const base = { ...dependencies, ...network, ...storage, nodeClient };
   const { registry, webhooks, access } = await openRegistry(options, base);
   const local = { ...base, registry, client: new InProcessClient({ ...base, registry }) };
-  const authentication = await openAuthentication(methods, { ...local, pkiDir, clusterCa: pki.ca });
-  opened.add(() => authentication.close());
   const isAllAllowed = options.authorization?.some(({ type }) => type === "AlwaysAllow");
-  if (isAllAllowed && methods.anonymous === undefined) logger.warn(ANONYMOUS_HAS_ALL_RIGHTS);
+  const authentication = await openAuthentication(
+    { ...methods, anonymousPaths: isAllAllowed ? PUBLIC_PATHS : undefined },
+    { ...local, pkiDir, clusterCa: pki.ca },
+  );
+  opened.add(() => authentication.close());
   const identityHeaders = methods.requestHeader;
   const aggregation = openAggregation({ ...local, proxyClient, identityHeaders });
   opened.add(() => aggregation.apis.close());

@@ -87,7 +87,7 @@ export interface StoreAdmin {
   defragment(options?: CallOptions): Promise<void>;
   /**
    * A backup of the whole store as a stream of one file: `pipeline(store.admin.snapshot(),
-   * createWriteStream("backup.db"))`. Restore it with `sagong kv snapshot restore` or etcd's tools.
+   * createWriteStream("backup.db", { mode: 0o600 }))`. Restore it with `sagong kv snapshot restore` or etcd's tools.
    */
   snapshot(options?: CallOptions): AsyncIterable<Uint8Array>;
 }
