@@ -11,7 +11,7 @@ import { checkClusterRecord, type DataDirClaim } from "./check-cluster-record.js
 import { readRecord, writeRecord } from "./cluster-record.js";
 import { hostNetwork, type NetworkKind, type NetworkRecord, podNetwork } from "./network.js";
 import { ClusterError } from "./options.js";
-import { listUnexpectedEntries } from "./own-files.js";
+import { closeDevFolders, listUnexpectedEntries } from "./own-files.js";
 
 /** Excludes the folder, which contains private keys, from a surrounding Git repository. */
 const IGNORE = ".gitignore";
@@ -50,6 +50,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       });
     }
     if (!existsSync(`${dataDir}/${IGNORE}`)) writeFileSync(`${dataDir}/${IGNORE}`, "*\n");
+    closeDevFolders(dataDir);
     if (process.getuid?.() === 0) makeTraversableByPods(dataDir);
     return release;
   } catch (error) {

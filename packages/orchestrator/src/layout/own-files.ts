@@ -3,6 +3,7 @@
  * existing folder, such as a project folder. All code that deletes a data folder uses this module.
  */
 import {
+  chmodSync,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -125,7 +126,14 @@ export function claimDevFolder(dataDir: string, name: string): boolean {
   if (existsSync(folder) && !listOwnEntries(dataDir, "cluster").includes(name)) return false;
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, MARK), "");
+  closeDevFolders(dataDir);
   return true;
+}
+
+/** Keeps other accounts out of volumes and staged files, whose modes the containers choose. */
+export function closeDevFolders(dataDir: string): void {
+  for (const name of MARKED)
+    if (existsSync(join(dataDir, name, MARK))) chmodSync(join(dataDir, name), 0o700);
 }
 
 /**

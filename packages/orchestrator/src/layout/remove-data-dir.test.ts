@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -87,4 +96,14 @@ it("removeOwnFiles() keeps files that were in a node's folder before the node jo
     "package.json",
   ]);
   expect(readdirSync(dataDir)).toHaveLength(3);
+});
+
+it("the volumes of sagong dev are closed to other accounts, also if they were open", async () => {
+  const volumes = `${dataDir}/volumes`;
+  (await claimDataDir({ dataDir, members: 1 }))();
+  claimDevFolder(dataDir, "volumes");
+  expect(statSync(volumes).mode & 0o777).toBe(0o700);
+  chmodSync(volumes, 0o755);
+  (await claimDataDir({ dataDir, members: 1 }))();
+  expect(statSync(volumes).mode & 0o777).toBe(0o700);
 });
