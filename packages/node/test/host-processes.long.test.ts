@@ -135,3 +135,10 @@ it.skipIf(!canMount)(
     expect(readdirSync(path, { recursive: true })).toEqual(["inner", "inner/c"]);
   },
 );
+
+it("the image host does not start with a protection that no host process can have", async () => {
+  const securityContext = { readOnlyRootFilesystem: true };
+  await cluster.run("open", [shellContainer("main", FOREVER, { image: "host", securityContext })]);
+  const message = expect.stringContaining("cannot enforce readOnlyRootFilesystem");
+  await cluster.until("open", expectWaitingState({ message }));
+});

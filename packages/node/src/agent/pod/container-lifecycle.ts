@@ -42,6 +42,7 @@ import {
 import { type LifecycleHandlerContext, runLifecycleHandler } from "./run-lifecycle-handler.js";
 import { checkImageUser, ignoredContainerFields, notAppliedWarning } from "./security-context.js";
 import { unappliedSettingWarnings } from "./unapplied-settings.js";
+import { checkHostProtections } from "./unenforced-protections.js";
 import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
 import { waitForExits } from "./wait-for-exits.js";
 
@@ -123,14 +124,14 @@ export class ContainerLifecycle {
       };
       // The agent has already listed the containers that it stops.
       if (this.#options.signal.aborted) return;
+      const { features } = context.handler;
+      const writable = checkHostProtections(context.pod, container, { config, features });
+      if (attempt === 0 && writable.length > 0) event(notAppliedWarning(writable));
       if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
       const needsFiles = config.mounts.some((mount) => mount.copyFromImage !== undefined);
-      if (needsFiles && image && !context.handler.features.fillsVolumes) event(NOT_FILLED_WARNING);
+      if (needsFiles && image && !features.fillsVolumes) event(NOT_FILLED_WARNING);
       this.#reportIgnoredKernelSettings(config);
-      const runsOn = {
-        podIp: context.podIp,
-        isHostProcess: !context.handler.features.unpacksImages,
-      };
+      const runsOn = { podIp: context.podIp, isHostProcess: !features.unpacksImages };
       if (attempt === 0) for (const one of unappliedSettingWarnings(container, runsOn)) event(one);
       const id = await runtime.createContainer(context.sandboxId, config, ending);
       containerId = id;

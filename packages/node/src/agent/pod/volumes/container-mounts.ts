@@ -113,7 +113,12 @@ function volumeOf({ pod }: VolumeContext, name: string): Volume {
 }
 
 /** Whether the agent writes the volume's files and updates them. */
-function isAgentWrittenVolume({ configMap, secret, downwardAPI, projected }: Volume): boolean {
+export function isAgentWrittenVolume({
+  configMap,
+  secret,
+  downwardAPI,
+  projected,
+}: Volume): boolean {
   return [configMap, secret, downwardAPI, projected].some((source) => source !== undefined);
 }
 
