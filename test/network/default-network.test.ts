@@ -80,10 +80,12 @@ describe.skipIf(!hasMachines() || missingForImages(process.env))("the default ne
     await laptop.runOrThrow("ip address add 10.20.0.2/24 dev vpn");
     await lan.router.runOrThrow("ip address add 10.20.0.1/24 dev vpn");
     await lan.router.runOrThrow("ip route add default via 10.20.0.2");
+    await laptop.runOrThrow("ip route add 10.244.7.0/24 dev vpn");
     await sagong(START);
     await sagong("apply -f web.yaml");
     await expect.poll(() => fromNeighbour(`${LAPTOP}:30080`), PATIENT).toBe("200");
     const pod = `${await field("pod/web", ".status.podIP")}:8080`;
+    expect(pod).toMatch(/^10\.243\./);
     const service = `${await field("service/web", ".spec.clusterIP")}:8080`;
     const node = await field("pod/web", ".status.hostIP");
     const closed = [pod, service, `${LAPTOP}:8080`, `${LAPTOP}:10080`, `${node}:10080`];

@@ -3,9 +3,11 @@
  * addresses would answer each other's clients. To own a range, a process listens on a socket
  * address derived from the range. The kernel therefore frees the range when the process ends.
  */
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { hasCode } from "@sagong/base";
+import { envWithToolPath } from "@sagong/base/real";
 import { readRecord, writeRecord } from "./cluster-record.js";
 import { hostNetwork, type NetworkRecord, OCTETS, podNetwork } from "./network.js";
 import { ClusterError } from "./options.js";
@@ -23,12 +25,14 @@ export async function claimAddresses(dataDir: string, portOffset: number): Promi
   // Folders created by version 0.1.0 share one range, which has no route on this machine.
   if (!record?.network?.isSpread) return () => {};
   const { kind, serviceIps } = record.network;
-  const own = await tryClaimRange(record.network);
+  const claim = async (network: NetworkRecord): Promise<(() => void) | undefined> =>
+    record.hasRun === false && isRouted(network) ? undefined : tryClaimRange(network);
+  const own = await claim(record.network);
   if (own) return own;
   const networkOf = kind === "host" ? hostNetwork : podNetwork;
   for (let step = 1; step < OCTETS && record.hasRun === false; step++) {
     const network = networkOf(portOffset + step);
-    const release = await tryClaimRange(network);
+    const release = await claim(network);
     if (!release) continue;
     writeRecord(dataDir, { ...record, network });
     return release;
@@ -36,6 +40,16 @@ export async function claimAddresses(dataDir: string, portOffset: number): Promi
   throw new ClusterError(
     `Cannot start the cluster in ${dataDir}: another cluster on this machine uses the same service addresses, ${serviceIps}; stop it first`,
   );
+}
+
+/** Whether the machine already uses addresses of the ranges, such as for a VPN or another Kubernetes. */
+function isRouted({ podIps, serviceIps }: NetworkRecord): boolean {
+  if (podIps === undefined) return false;
+  return [podIps, serviceIps].some((ranges) => {
+    const [ipv4 = ""] = ranges.split(",");
+    const words = ["-4", "route", "show", "root", ipv4];
+    return Boolean(spawnSync("ip", words, { encoding: "utf8", env: envWithToolPath() }).stdout);
+  });
 }
 
 /** Undefined if another process has the range. */

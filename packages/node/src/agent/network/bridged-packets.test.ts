@@ -1,7 +1,11 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, expect, it } from "vitest";
-import { loadBridgeFilterWithoutRoot, enableBridgeFilter } from "./bridged-packets.js";
+import {
+  loadBridgeFilterWithoutRoot,
+  enableBridgeFilter,
+  requireBridgeFilter,
+} from "./bridged-packets.js";
 
 const folder = mkdtempSync(`${tmpdir()}/bridged-packets-`);
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
@@ -45,4 +49,16 @@ it("a rootless start checks whether it can load the module from a user namespace
     mkdirSync(folder);
   };
   expect(await loadBridgeFilterWithoutRoot(load, folder)).toBe(true);
+});
+
+it("requireBridgeFilter() holds back only pods with policies that the kernel cannot enforce", async () => {
+  const lacking = (): Promise<void> => Promise.reject(new Error("sudo modprobe br_netfilter"));
+  await expect(requireBridgeFilter(async () => true, lacking)).rejects.toThrow("sudo modprobe");
+  await expect(requireBridgeFilter(async () => false, lacking)).resolves.toBeUndefined();
+  await expect(
+    requireBridgeFilter(
+      async () => true,
+      async () => {},
+    ),
+  ).resolves.toBeUndefined();
 });

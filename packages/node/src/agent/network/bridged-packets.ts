@@ -29,6 +29,16 @@ export async function enableBridgeFilter(
   }
 }
 
+/** Rejects if a pod must wait, because its neighbours on the bridge could ignore the policies of its namespace. */
+export async function requireBridgeFilter(
+  hasPolicies: () => Promise<boolean>,
+  enable: () => Promise<void> = enableBridgeFilter,
+): Promise<void> {
+  const why = await enable().then(() => undefined, errorText);
+  if (why === undefined || !(await hasPolicies())) return;
+  throw new Error(`the network policies of the pod's namespace cannot be enforced: ${why}`);
+}
+
 /**
  * Tries to load the module without root. Resolves with whether the kernel has the module
  * afterwards.

@@ -10,6 +10,7 @@ import { type RunningNetworkPolicies, startNetworkPolicies } from "@sagong/netwo
 import { Nftables } from "@sagong/network/nftables";
 import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
+import { requireBridgeFilter } from "./bridged-packets.js";
 
 export interface NodePoliciesOptions {
   readonly nodeName: string;
@@ -90,7 +91,12 @@ export class NodePolicies {
   async #admit({ namespace, name, uid }: PodSandboxConfig, ips: readonly string[]): Promise<void> {
     const running = await this.#running;
     if (!running) return;
-    const pod = await ifFound(this.#dependencies.client.get(PODS, { namespace, name }));
-    if (pod?.metadata.uid === uid) await running.admit(pod, ips);
+    const { client } = this.#dependencies;
+    const pod = await ifFound(client.get(PODS, { namespace, name }));
+    if (pod?.metadata.uid !== uid) return;
+    await requireBridgeFilter(
+      async () => (await client.list(NETWORK_POLICIES, { namespace, limit: 1 })).items.length > 0,
+    );
+    await running.admit(pod, ips);
   }
 }
