@@ -101,7 +101,7 @@ services:
 
   it("prints each service's address, and merges the services' logs into one stream", async () => {
     // This also holds without a default route, as in a test's own network.
-    expect(said).not.toContain("share this machine's network");
+    expect(said).not.toContain("--network=host");
     expect(said).toContain(`web is ready  http://localhost:${webPort}\n`);
     expect(said).toContain(`api is ready  http://localhost:${apiPort}\n`);
     expect(await answer(webPort)).toBe("first");

@@ -92,6 +92,9 @@ describe.skipIf(!hasMachines() || missingForImages(process.env))("the default ne
     expect(await Promise.all(closed.map(fromNeighbour))).toEqual(closed.map(() => "000"));
     expect(await laptop.runOrThrow(curl(`${node}:10080`))).toBe("404");
     expect(await laptop.runOrThrow("ss -Hltun")).not.toContain(LAPTOP);
+    await expect(sagong("token create --print-join-command")).rejects.toThrow(
+      "--advertise-address",
+    );
     // curl's code for a timeout. A forwarded packet would be refused at once.
     const behind = ["curl", "-m2", "--noproxy", "*", "http://10.20.0.1"];
     expect(await neighbour.run(behind)).toMatchObject({ code: 28 });

@@ -61,6 +61,7 @@ export {
   hostNetwork,
   NETWORK_KINDS,
   type NetworkKind,
+  OWN_ADDRESS,
   podNetwork,
   podsReachServices,
 } from "./layout/network.js";
@@ -99,7 +100,7 @@ export {
   openMachine,
   saveApiServerArgs,
 } from "./machine/open-machine.js";
-export { addClusterAddress, OWN_ADDRESS, removeClusterAddress } from "./machine/own-address.js";
+export { addClusterAddress, removeClusterAddress } from "./machine/own-address.js";
 export { removeMachine } from "./machine/remove-machine.js";
 export { restoreMachine } from "./machine/restore-machine.js";
 export { runMachine } from "./machine/run-machine.js";

@@ -24,6 +24,7 @@ import {
   KUBELET_CONFIG,
   chooseLiveServer,
   newBootstrapToken,
+  OWN_ADDRESS,
   readClusterInfo,
   readSettings,
   tokenSecret,
@@ -91,6 +92,11 @@ async function fetchJoinInfo({ calls }: Session): Promise<ClusterInfo> {
   );
   if (podIps === undefined) {
     throw new CommandError(`no other machine can join this cluster: ${HOST_NETWORK}`);
+  }
+  if (new URL(info.server).hostname === OWN_ADDRESS) {
+    throw new CommandError(
+      "no other machine can join this cluster: it listens only on its own machine; start it as root with --advertise-address",
+    );
   }
   const slice = (await calls.get(ENDPOINT_SLICES, API_SERVERS)) as EndpointSlice; // The resource determines the type.
   // The published server address may belong to the old machine that is being replaced.

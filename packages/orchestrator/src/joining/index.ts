@@ -1,4 +1,5 @@
 /** Adds machines to a cluster. */
+export { OWN_ADDRESS } from "../layout/network.js";
 export { caCertHash, CLUSTER_INFO, type ClusterInfo, readClusterInfo } from "./cluster-info.js";
 export { HOST_NETWORK, KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cluster-settings.js";
 export { joinCluster, type JoinedNode } from "./join-cluster.js";

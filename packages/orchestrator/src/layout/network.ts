@@ -82,6 +82,13 @@ export function podNetwork(portOffset: number): NetworkRecord {
   };
 }
 
+/**
+ * The address of a cluster that no other machine joins.
+ * It is reserved for network tests (RFC 2544), so no other host uses it. Several interfaces may have it.
+ * The ranges for documentation would not do: some virtual machines have their router there.
+ */
+export const OWN_ADDRESS = "198.19.254.1";
+
 const DNS_HOST = 10;
 
 /** Address of the `kube-dns` service. By convention, this is the tenth address in the range. */

@@ -2,7 +2,7 @@ import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
 import { awaitAddressChange, type WatchedAddresses } from "./address-watch.js";
-import { OWN_ADDRESS } from "./own-address.js";
+import { OWN_ADDRESS } from "../layout/network.js";
 
 const HOME = "198.51.100.7";
 

@@ -7,12 +7,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { BRIDGE_PREFIX } from "@sagong/node/runtime";
 import { recordedNetwork } from "../layout/cluster-record.js";
+import { OWN_ADDRESS } from "../layout/network.js";
 
-/**
- * Reserved for network tests (RFC 2544), so no other host uses it. Several interfaces may have it.
- * The ranges for documentation would not do: some virtual machines have their router there.
- */
-export const OWN_ADDRESS = "198.19.254.1";
 /** The kernel allows 15 characters in the name of an interface. */
 const MARK_LENGTH = 7;
 const FORWARDING = {
