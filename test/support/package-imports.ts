@@ -37,7 +37,7 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   operator: [...API, "insight"],
   compose: ["base", "api", "client"],
   apps: [...COMPONENTS, "orchestrator", "insight", "compose"],
-  mcp: ["base", "api", "client", "insight", "compose"],
+  mcp: ["base", "api", "client", "insight"],
   cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],
   // For tests
   fixtures: [...COMPONENTS, "insight"],

@@ -164,3 +164,31 @@ it.runIf(process.platform === "linux")(
   },
   LIMIT_MS,
 );
+
+it(
+  "no report quotes the Secret that a crashing pod has printed",
+  { timeout: LIMIT_MS },
+  async () => {
+    const own = await inNamespace();
+    const stringData = { PIN: "zebra-91-canary", WORD: "quokka" };
+    const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "keys" }, stringData };
+    const script = ["sh", "-c", 'echo "Error: cannot log in with $PIN or $WORD"; exit 1'];
+    const leaking = deployment("web", {
+      command: script,
+      envFrom: [{ secretRef: { name: "keys" } }],
+    });
+    const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: [secret, leaking] });
+    await own.run(applyCommand, "-f -", { stdin: list });
+    const quote = "cannot log in with *** or ***";
+    const report = async (...run: Parameters<typeof own.run>) => (await own.run(...run)).out;
+    const untilCrashed = { timeout: LIMIT_MS / 2, interval: 250 };
+    for (const [command, words] of [
+      [whyCommand, "deployment/web"],
+      [whyCommand, "-o json"],
+      [statusCommand, "-o json"],
+    ] as const) {
+      await expect.poll(() => report(command, words), untilCrashed).toContain(quote);
+      expect(await report(command, words)).not.toMatch(/canary|quokka/);
+    }
+  },
+);

@@ -5,8 +5,8 @@
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import { discover, startDeadline } from "@sagong/client/objects";
 import { errorLine } from "@sagong/client/session";
+import { AnswerMask } from "@sagong/insight/secrets";
 import { fitAnswer } from "./fit-answer.js";
-import { AnswerMask } from "./secrets/answer-mask.js";
 import type { Tool, ToolInput, ToolSession } from "./tools/tool.js";
 
 export interface CallLimits {

@@ -26,7 +26,6 @@ import { parseAndRun } from "../dev/verbs/project-flags.js";
 import { createPsProgram } from "../dev/verbs/ps.js";
 import { createRunProgram, oneOffRunOf } from "../dev/verbs/run.js";
 import type { VerbPlace } from "../dev/verbs/verb-place.js";
-import { readProjectMask } from "../objects/why/mask-evidence.js";
 import { addOptions } from "../session/kubectl-flags.js";
 import type { ObjectCommand } from "../session/session.js";
 import { addDeployedProjectFlags } from "./release-flags.js";
@@ -147,11 +146,9 @@ function reportVerb<F>(
     await withTarget(choice, io, async (target) => {
       const hintFlags = clusterFlags(choice, target);
       const session = withSignal(target.session, io.signal);
-      const mask = name === "why" ? await readProjectMask(session) : undefined;
       await command.run(session, await withWorkloadNames(session, program.args), {
         ...flags,
         hintFlags,
-        mask,
       });
     });
     return EXIT_OK;

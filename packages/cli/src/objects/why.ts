@@ -39,7 +39,6 @@ import {
   withOwnNamespace,
 } from "@sagong/insight/text";
 import { gapsText, healthySummary } from "./why/summary-text.js";
-import { type Mask, maskEvidence } from "./why/mask-evidence.js";
 import { readOverview } from "./why/overview.js";
 import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.js";
 import { resolveWorkloadName } from "./why/workload-words.js";
@@ -48,8 +47,6 @@ interface WhyFlags extends SelectionFlags, SchedulerFlags {
   readonly nodes: boolean;
   readonly exitCode: boolean;
   readonly output?: string;
-  /** Set by `sagong deploy why`. */
-  readonly mask?: Mask | undefined;
 }
 
 export const WHY: ObjectCommand<WhyFlags> = {
@@ -133,9 +130,7 @@ async function explainEverything(
   flags: WhyFlags & Pick<ConnectionFlags, "namespace">,
   view: ExplanationView | undefined,
 ): Promise<Findings> {
-  const overview = await readOverview(withSchedulerSettings(session, flags), flags);
-  const { unchecked } = overview;
-  const answers = overview.answers.map((one) => maskEvidence(one, flags.mask));
+  const { answers, unchecked } = await readOverview(withSchedulerSettings(session, flags), flags);
   if (view) {
     const blocks = [
       ...groupIncidents(answers).map((incident) => incidentText(incident, view)),
@@ -161,14 +156,14 @@ async function explainNamed(
   view: ExplanationView | undefined,
 ): Promise<Findings> {
   const [word = ""] = words;
-  if (words.some(hasScheme)) return explainUrl(session, words, view, flags.mask);
+  if (words.some(hasScheme)) return explainUrl(session, words, view);
   const chosen = await namedObjects(session, words, flags).catch((error: unknown) => {
     const groups = session.resources.listableResources().map(({ group }) => group);
     if (error instanceof UnknownTypeError && words.length === 1 && looksLikeHost(word, groups))
       return undefined;
     throw error;
   });
-  if (!chosen) return explainUrl(session, words, view, flags.mask);
+  if (!chosen) return explainUrl(session, words, view);
   const inquiry = new Inquiry(withSchedulerSettings(session, flags), {
     searchesLogs: chosen.length === 1,
     samplesNodes: chosen.length === 1 && view?.nodes === false,
@@ -184,7 +179,7 @@ async function explainNamed(
         throw await withNotFoundHint(error, object, session);
       });
       for (const one of found.unseen) unseen.add(one);
-      answers.push(maskEvidence(found.answer, flags.mask));
+      answers.push(found.answer);
       // The answer about one of several healthy objects is not printed.
       if (chosen.length > 1 && found.answer.isWell)
         for (const one of found.answer.unchecked ?? []) gaps.add(one);
@@ -208,11 +203,9 @@ async function explainUrl(
   session: Session,
   [word = "", ...others]: readonly string[],
   view: ExplanationView | undefined,
-  mask: Mask | undefined,
 ): Promise<Findings> {
   if (others.length > 0) throw new CommandError("a URL cannot be combined with other arguments");
-  const found = await new Inquiry(session).whyUrl(parseUrlArgument(word, session.namespace));
-  const answer = maskEvidence(found, mask);
+  const answer = await new Inquiry(session).whyUrl(parseUrlArgument(word, session.namespace));
   if (view) session.io.out(explanationText(answer, view));
   return { answers: [answer], gaps: [], notes: [] };
 }

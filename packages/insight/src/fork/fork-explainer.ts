@@ -7,6 +7,8 @@
 import { type KubeObject, NODES, PODS, type Resource, SECRETS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { inspectCertificate } from "../inquiry/inspect-certificate.js";
+import { objectsIn } from "../inquiry/inquiry-mask.js";
+import { AnswerMask } from "../secrets/answer-mask.js";
 import { type Answer, nameOf } from "../why/answer.js";
 import { explainAll } from "../why/explain-all.js";
 import { explain } from "../why/explain.js";
@@ -48,7 +50,7 @@ export class ForkExplainer {
   async prepare(): Promise<void> {
     const all = await currentAndFuturePods(this.#fork.client);
     const pods = all.filter((pod) => this.#copy.isAffected(PODS, pod));
-    await this.#gather((facts) => pods.map((pod) => explainMissingReferences(facts, pod)));
+    await this.#gather((facts) => pods.flatMap((pod) => explainMissingReferences(facts, pod)));
   }
 
   /**
@@ -98,14 +100,20 @@ export class ForkExplainer {
     );
   }
 
-  #gather<T>(judge: (facts: Facts) => T, readOriginal = this.#readOriginal): Promise<T> {
+  /** The copied status of a pod may quote its output, so the Secrets that the rules read are masked. */
+  async #gather(
+    judge: (facts: Facts) => readonly Answer[],
+    readOriginal = this.#readOriginal,
+  ): Promise<readonly Answer[]> {
+    const replies = new Map<string, Reply>();
     const sources = {
       copy: this.#copy,
       fork: this.#fork,
       listeners: this.#listeners,
       readOriginal,
     };
-    return gatherFacts(judge, {
+    const answers = await gatherFacts(judge, {
+      replies,
       read: (question) => readFork(sources, question),
       about: {
         nowMs: this.#fork.clock.wallMs(),
@@ -115,6 +123,12 @@ export class ForkExplainer {
         isForeign: this.#copy.isForeign ?? false,
       },
     });
+    if (answers.every(({ isWell }) => isWell)) return answers;
+    const mask = new AnswerMask();
+    const objects = [...replies.values()].flatMap(objectsIn);
+    mask.addSecrets(objects);
+    mask.noteResponse(objects);
+    return answers.map((answer) => mask.hideInExplanation(answer));
   }
 
   /** Whether a foreign server or its kubelet cannot answer. */

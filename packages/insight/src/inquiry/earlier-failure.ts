@@ -69,6 +69,6 @@ function isFailedJob(workload: KubeObject): boolean {
   return conditions.some(({ type, status }) => type === "Failed" && status === "True");
 }
 
-function hasEvidence({ evidence = [], causes = [] }: Answer): boolean {
+export function hasEvidence({ evidence = [], causes = [] }: Answer): boolean {
   return evidence.length > 0 || causes.some(hasEvidence);
 }

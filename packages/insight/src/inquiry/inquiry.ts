@@ -1,6 +1,6 @@
 /** Explains an object. Reads the required data from the API server step by step. */
-import { isApiError, NODES, type ObjectKey, SECRETS } from "@sagong/api";
-import { errorText } from "@sagong/base";
+import { isApiError, type KubeObject, NODES, type ObjectKey, SECRETS } from "@sagong/api";
+import { assertDefined, errorText } from "@sagong/base";
 import {
   ObjectError,
   objectEvents,
@@ -17,6 +17,7 @@ import type { Listener, Question, Reply } from "../why/questions.js";
 import { gatherFacts } from "../why/gather-facts.js";
 import { findStaleWorkloads } from "../why/pods/links/stale-variables.js";
 import { withEarlierFailure } from "./earlier-failure.js";
+import { InquiryMask } from "./inquiry-mask.js";
 import type { InquirySession } from "./inquiry-session.js";
 import { inspectCertificate } from "./inspect-certificate.js";
 import { readChanges, readEdits } from "./read-changes.js";
@@ -45,17 +46,19 @@ export interface SurveyResult {
 
 /**
  * Answers questions about one moment. Data that was read for one question is reused for the next
- * one.
+ * one. No answer has the value of a Secret.
  */
 export class Inquiry {
   readonly #session: InquirySession;
   readonly #replies = new Map<string, Reply>();
   #isForeign: Promise<boolean> | undefined;
   readonly #options: InquiryOptions;
+  readonly #mask: InquiryMask;
 
   constructor(session: InquirySession, options: InquiryOptions = {}) {
     this.#options = options;
     this.#session = session;
+    this.#mask = new InquiryMask(session.calls, this.#replies);
   }
 
   /** Explains an object. Rejects with `ApiError` if it does not exist. */
@@ -65,7 +68,10 @@ export class Inquiry {
     const complete = (await this.isForeign())
       ? answer
       : await withEarlierFailure(this.#session, object, answer);
-    return { answer: complete, unseen: listDeniedReads(this.#replies) };
+    return {
+      answer: await this.#hideSecrets(complete, object),
+      unseen: listDeniedReads(this.#replies),
+    };
   }
 
   /** Like `why()`, but explains a deleted object by the history, or else by the events that it left. */
@@ -79,7 +85,7 @@ export class Inquiry {
         (await this.#explainLastState(resource, key)) ??
         (await this.gather((facts) => explainByLeftEvents(facts, resource, key)));
       if (!answer) throw error;
-      return { answer, unseen: listDeniedReads(this.#replies) };
+      return { answer: await this.#hideSecrets(answer), unseen: listDeniedReads(this.#replies) };
     }
   }
 
@@ -99,7 +105,7 @@ export class Inquiry {
   /** Follows the way of a request through the cluster's objects. Sends nothing to the URL. */
   async whyUrl(url: UrlQuestion): Promise<Answer> {
     const compile = await loadPatternCompiler();
-    return this.gather((facts) => explainUrl(facts, url, compile));
+    return this.#hideSecrets(await this.gather((facts) => explainUrl(facts, url, compile)));
   }
 
   /** The workloads whose running pods have other values of a config map or secret in their variables. */
@@ -112,7 +118,12 @@ export class Inquiry {
     const { result, unchecked } = await this.gather((facts) =>
       facts.trackUnchecked(() => explainAll(facts, namespace)),
     );
-    return { answers: result, unseen: unchecked };
+    return { answers: await this.#mask.hideIn(result), unseen: unchecked };
+  }
+
+  async #hideSecrets(answer: Answer, subject?: KubeObject): Promise<Answer> {
+    const [hidden] = await this.#mask.hideIn([answer], subject);
+    return assertDefined(hidden, "the mask keeps each answer");
   }
 
   isForeign(): Promise<boolean> {

@@ -2,8 +2,9 @@
 import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { escapeText } from "@sagong/base";
+import { AnswerMask } from "../secrets/answer-mask.js";
+import { createSecretMask } from "../secrets/mask-secrets.js";
 import { explanationText } from "../text/explanation-text.js";
-import { createSecretMask } from "../text/mask-secrets.js";
 import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
 
 const TITLES: Readonly<Record<Problem["kind"], string>> = {
@@ -34,7 +35,13 @@ export function messageOf(
     .filter(({ type }) => type !== RELEASE)
     .flatMap(({ data = {} }) => Object.values(data))
     .map((value) => Buffer.from(value, "base64").toString());
-  const explanation = explanationText(answer, { nodes: false }).slice(0, MASKED_LENGTH_MAX);
+  const mask = new AnswerMask();
+  mask.addSecrets(secrets);
+  mask.noteResponse({ metadata: { namespace, name } });
+  const explanation = explanationText(mask.hideInExplanation(answer), { nodes: false }).slice(
+    0,
+    MASKED_LENGTH_MAX,
+  );
   const cause = withoutMarkup(escapeText(maskExceptCommands(explanation, values))).trimEnd();
   const text = [`${namespace}: ${TITLES[kind]}`, FENCE, shorten(cause), FENCE].join("\n");
   // Slack and Mattermost read `text`. Discord reads the last two fields.

@@ -6,5 +6,4 @@ export {
   styleCommand,
   withOwnNamespace,
 } from "./explanation-text.js";
-export { createSecretMask, maskSecrets } from "./mask-secrets.js";
 export { styleState, styleStatusWord } from "./style-state.js";

@@ -4,7 +4,7 @@
  */
 import { type Random, randomId } from "@sagong/base";
 import { ObjectError, type ObjectSession, planUndoSince, undoSince } from "@sagong/client/objects";
-import type { AnswerMask } from "../secrets/answer-mask.js";
+import type { AnswerMask } from "@sagong/insight/secrets";
 import { type PlannedWrite, writtenName } from "./planned-write.js";
 import { writePlan } from "./write-plan.js";
 

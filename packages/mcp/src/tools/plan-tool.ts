@@ -18,8 +18,8 @@ import {
   recordRequest,
   writtenName,
 } from "../changes/planned-write.js";
-import type { AnswerMask } from "../secrets/answer-mask.js";
-import { restoreHiddenValues } from "../secrets/restore-hidden-values.js";
+import type { AnswerMask } from "@sagong/insight/secrets";
+import { restoreHiddenValues } from "../changes/restore-hidden-values.js";
 import { defineTool, NAMESPACE, type Tool, type ToolSession } from "./tool.js";
 
 const MAX_MANIFESTS_LENGTH = 1_000_000;

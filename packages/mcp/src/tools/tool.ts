@@ -2,7 +2,7 @@
 import type { Session } from "@sagong/client/session";
 import type { InquirySession } from "@sagong/insight/inquiry";
 import * as z from "zod";
-import type { AnswerMask } from "../secrets/answer-mask.js";
+import type { AnswerMask } from "@sagong/insight/secrets";
 
 export type ToolSession = Session & InquirySession;
 

@@ -3,9 +3,8 @@ import { HIDDEN, isSecret, type KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
+import { type AnswerMask, PLACEHOLDER } from "@sagong/insight/secrets";
 import { CUT_MARK } from "../fit-answer.js";
-import type { AnswerMask } from "./answer-mask.js";
-import { PLACEHOLDER } from "./credential-filter.js";
 
 /** Throws `ObjectError` if a text with a placeholder was edited or moved, which could reveal its value. */
 export function restoreHiddenValues(

@@ -1,16 +1,25 @@
 /**
- * Hides the credentials in the finished answer of one call. The values of all Secrets that the user
+ * Hides the credentials in a finished report, or in the answer of one call of an agent. The values of all Secrets that the user
  * may read are masked in every field. Texts in which a pod's output is quoted are also searched for
  * pieces and ordinary words of what that pod can print.
  */
-import { CONFIG_MAPS, ifFound, isApiError, type KubeObject, PODS, SECRETS } from "@sagong/api";
+import {
+  CONFIG_MAPS,
+  HIDDEN,
+  ifFound,
+  isApiError,
+  type KubeObject,
+  PODS,
+  SECRETS,
+} from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { Pod, Secret } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
 import type { ApiCalls } from "@sagong/client/objects";
-import { referencesOf } from "@sagong/insight/references";
-import { createSecretMask } from "@sagong/insight/text";
-import { CredentialFilter, outsidePlaceholders } from "./credential-filter.js";
+import { referencesOf } from "../references/references-of.js";
+import type { Answer } from "../why/answer.js";
+import { CredentialFilter, outsidePlaceholders, PLACEHOLDER } from "./credential-filter.js";
+import { createSecretMask } from "./mask-secrets.js";
 import { releasedSecretsOf } from "./released-secrets.js";
 import { entriesOfSecret, SecretValues, withoutScriptWords } from "./secret-values.js";
 
@@ -25,7 +34,7 @@ const QUOTING_FIELDS = new Set([
 ]);
 const MAX_READS = 1_000;
 /** Helm's records are large, and are recognized by their form. */
-const WITHOUT_HELM = "type!=helm.sh/release.v1";
+export const WITHOUT_HELM: string = "type!=helm.sh/release.v1";
 
 export class AnswerMask {
   readonly #filter = new CredentialFilter();
@@ -44,8 +53,7 @@ export class AnswerMask {
           namespace: scope,
           fieldSelector: WITHOUT_HELM,
         });
-        for (const item of items.flatMap((one) => releasedSecretsOf(one) ?? [one]))
-          this.#secrets.add(item);
+        this.addSecrets(items);
         break;
       } catch (error) {
         if (!isApiError(error, "Forbidden")) throw error;
@@ -53,6 +61,12 @@ export class AnswerMask {
       }
     }
     if (unread) calls.warn(`${unread} may not be listed, so copies of their values may be shown`);
+  }
+
+  /** Adds values that any text may have, but that no quoted pod is known to use. */
+  addSecrets(secrets: readonly Secret[]): void {
+    for (const secret of secrets.flatMap((one) => releasedSecretsOf(one) ?? [one]))
+      this.#secrets.add(secret);
   }
 
   /** Adds the values of a Secret, or the recognizable credentials of another object. */
@@ -98,7 +112,7 @@ export class AnswerMask {
   }
 
   /** Adds what the pods in a result can print. Warns about values that cannot be read. */
-  async readForPodsIn(result: object, calls: ApiCalls): Promise<void> {
+  async readForPodsIn(result: object, calls: Pick<ApiCalls, "get" | "warn">): Promise<void> {
     const words = new Set(writeJson([result, this.#podsWithLogs]).match(/[\w.-]+/g));
     const pods = this.#pods.filter(({ metadata }) => words.has(metadata.name ?? ""));
     for (const pod of pods) this.add(pod);
@@ -128,6 +142,29 @@ export class AnswerMask {
     return this.#hide(answer, this.#names, [...this.#printable]);
   }
 
+  /**
+   * Masks an explanation for a person. Names and advice stay usable. A quoted line is withheld if it
+   * assigns a credential. With `isStrict`, a word for a credential is enough, as for an agent.
+   */
+  hideInExplanation(answer: Answer, isStrict = false): Answer {
+    const isName = nameTest(this.#names);
+    const maskPrinted = createSecretMask([...this.#printable]);
+    const mask = (text: string): string =>
+      outsidePlaceholders(text, (part) => this.#secrets.replaceIn(part, () => HIDDEN, isName));
+    const quote = (lines: readonly string[]): readonly string[] =>
+      new CredentialFilter()
+        .hideInLines(lines, !isStrict)
+        .map((line) => maskPrinted(mask(line.replace(PLACEHOLDER, HIDDEN))));
+    const hide = ({ help, evidence, causes, ...rest }: Answer): Answer => ({
+      ...rest,
+      text: mask(rest.text),
+      ...(help && { help: help.map(mask) }),
+      ...(evidence && { evidence: quote(evidence) }),
+      ...(causes && { causes: causes.map(hide) }),
+    });
+    return hide(answer);
+  }
+
   /** The object as `get` shows it. */
   showObject(object: KubeObject): unknown {
     const answer = { object: this.hideInResponse(object) };
@@ -137,9 +174,7 @@ export class AnswerMask {
   #hide(answer: object, names: ReadonlySet<string>, printable: readonly string[]): object {
     const hide = (run: string): string => this.#filter.placeholderOf(run);
     const maskPrinted = createSecretMask(printable, hide);
-    // An agent needs names to ask further, and everybody who may list an object sees its name.
-    const allNames = `-${[...names].join("- -")}-`;
-    const isName = (value: string): boolean => allNames.includes(`-${value}-`);
+    const isName = nameTest(names);
     // The password `password` must not rename fields.
     const isFieldName = (value: string): boolean => /^[a-z]{1,12}$/.test(value) || isName(value);
     const mask = (text: string, isSpared: (value: string) => boolean): string =>
@@ -163,6 +198,12 @@ export class AnswerMask {
     // The filter is first, because a masked word no longer tells that a credential is near.
     return walk(this.#filter.hideInAnswer(answer), "", false) as object; // An object stays an object.
   }
+}
+
+/** A reader needs names to ask further, and everybody who may list an object sees its name. */
+function nameTest(names: ReadonlySet<string>): (value: string) => boolean {
+  const allNames = `-${[...names].join("- -")}-`;
+  return (value) => allNames.includes(`-${value}-`);
 }
 
 /** The names and namespaces of the objects in a response. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { AnswerMask } from "./answer-mask.js";
+import { AnswerMask } from "@sagong/insight/secrets";
 import { restoreHiddenValues } from "./restore-hidden-values.js";
 
 const HIDDEN = "***hidden-7***";

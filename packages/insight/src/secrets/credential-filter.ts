@@ -5,7 +5,6 @@
 import { HIDDEN, hideSecretValues } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import { LAST_APPLIED } from "@sagong/client/objects";
-import { isSecretValue } from "@sagong/compose";
 import { hasCredentialWord, withholdLines } from "./withhold-lines.js";
 
 export const PLACEHOLDER: RegExp = /\*\*\*hidden-\d+\*\*\*/g;
@@ -51,6 +50,8 @@ const CAUSES = new Set(["message", "note", "status"]);
 /** Ends the name of a field that tells where a credential is, or how it is used. */
 const ABOUT_CREDENTIAL =
   /(?:names?|namespace|ref|file|path|dir|ur[il]|endpoint|host|port|type|mode|method|policy|seconds|timestamp|ttl|class|secrets)$/i;
+/** Values of settings such as MYSQL_ALLOW_EMPTY_PASSWORD. */
+const SWITCH = /^(?:|yes|no|true|false|on|off|0|1)$/i;
 const LINES = new Set(["evidence", "untrustedLogLines"]);
 /** In these fields, `auth:v1` is no assignment. */
 const NAMES = new Set(["image", "imageID", "name"]);
@@ -79,6 +80,12 @@ export class CredentialFilter {
   /** Also hides Secrets, and drops managed fields and the last applied manifest. */
   hideInAnswer(answer: object): object {
     return this.#hide(answer, "", { isAnswer: true, isProse: true }) as object; // An object stays an object.
+  }
+
+  /** With `isProse`, a line is only withheld if it assigns a credential. */
+  hideInLines(lines: readonly string[], isProse: boolean): readonly string[] {
+    const shown = lines.map((line) => this.#hideText(line, ""));
+    return this.#withhold(shown, { isAnswer: true, isProse });
   }
 
   #hide(value: unknown, name: string, place: Place): unknown {
@@ -139,11 +146,7 @@ function isCredential(name: string, value: string): boolean {
   // An annotation such as `…/auth-secret` names a Secret. Of a URL, only the password is hidden.
   if (/\/.*secret$/.test(name) || NO_VALUE.test(value)) return false;
   const last = name.split(/[/[]/).at(-1) ?? "";
-  const isTelling = hasCredentialWord(last) && !ABOUT_CREDENTIAL.test(last);
-  return isSecretValue(
-    isTelling ? "PASSWORD" : name.replaceAll(/[.-]/g, "_"),
-    value.replaceAll("://", ""),
-  );
+  return hasCredentialWord(last) && !ABOUT_CREDENTIAL.test(last) && !SWITCH.test(value);
 }
 
 /** The name of an argument that follows a flag, as in `["--password", "…"]`. */

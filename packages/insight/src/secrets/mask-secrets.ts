@@ -7,10 +7,6 @@ const PARTS = [/[^\r\n]+/g, /[^\s:@/=&?,;"'\\]{8,}/g, /(?<==)[^\s&;"']+/g, /(?<=
 /** A quoted line may be cut in the middle of a value, so its beginning is enough. */
 const PREFIX_LENGTH = 12;
 
-export function maskSecrets(text: string, values: readonly string[]): string {
-  return createSecretMask(values)(text);
-}
-
 /** Prepares the values once, for many texts. */
 export function createSecretMask(
   values: readonly string[],
