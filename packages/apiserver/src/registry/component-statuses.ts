@@ -1,6 +1,6 @@
 /**
  * Serves `kubectl get componentstatuses`. The objects are computed for each request and never
- * stored. The store is healthy if it answers and accepts writes. The scheduler and the controller
+ * stored. The store is healthy if it accepts writes and all members answer. The scheduler and the controller
  * manager are each healthy if an instance holds their lease.
  */
 import type { Lease } from "@sagong/api/gen/coordination-v1";
@@ -17,10 +17,7 @@ interface Dependencies {
   /** Storage that contains the leases. */
   readonly storage: Storage;
   readonly clock: Clock;
-  /**
-   * Returns the reason if the store refuses writes. By default, the store is assumed to accept
-   * writes.
-   */
+  /** Returns the reason if the store refuses writes or lacks a member. Default: it is healthy. */
   readonly storeProblem?: (() => Promise<string | undefined>) | undefined;
 }
 

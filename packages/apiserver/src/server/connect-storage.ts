@@ -7,6 +7,7 @@ import type { Encryption } from "../storage/encryption/encryption.js";
 import { KvStorage } from "../storage/kv-storage.js";
 import { LeaseManager } from "../storage/lease-manager.js";
 import { ObjectCodec } from "../storage/object-codec.js";
+import type { ConnectToMember } from "../storage/store-problem.js";
 import { WriteBatcher } from "../storage/write-batcher.js";
 import type { StartApiServerOptions } from "./api-server-options.js";
 
@@ -14,6 +15,7 @@ export interface ConnectedStorage {
   readonly store: EtcdClient;
   readonly schema: ServerSchema;
   readonly storage: KvStorage;
+  readonly connectToMember: ConnectToMember;
 }
 
 /** The caller closes `store`. */
@@ -24,21 +26,25 @@ export function connectStorage(
   >,
   { clock, encryption }: { readonly clock: Clock; readonly encryption?: Encryption | undefined },
 ): ConnectedStorage {
+  const { storeChannels: channels, storeEndpoints = [], storeTls: tls, transport } = options;
+  const access = { transport, ...(tls && { tls }) };
   const store = createEtcdClient(
-    options.storeChannels
-      ? { channels: options.storeChannels, prefersLeader: true }
-      : {
-          prefersLeader: true,
-          endpoints: options.storeEndpoints ?? [],
-          transport: options.transport,
-          ...(options.storeTls ? { tls: options.storeTls } : {}),
-        },
+    {
+      prefersLeader: true,
+      ...(channels ? { channels } : { ...access, endpoints: storeEndpoints }),
+    },
     { clock },
   );
+  const scheme = tls ? "https://" : "http://";
+  const connectToMember: ConnectToMember = (clientUrls) => {
+    // Members in this process cannot stop alone.
+    const endpoints = channels ? [] : clientUrls.filter((url) => url.startsWith(scheme));
+    return endpoints.length > 0 ? createEtcdClient({ ...access, endpoints }, { clock }) : undefined;
+  };
   const schema = new ServerSchema(loadSchema());
   const { storageForm: form } = options;
   const codec = new ObjectCodec({ schema, form, encryption });
   const batcher = new WriteBatcher(clock);
   const storage = new KvStorage(store, { batcher, leases: new LeaseManager(clock) }, codec);
-  return { store, schema, storage };
+  return { store, schema, storage, connectToMember };
 }

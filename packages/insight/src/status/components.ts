@@ -1,4 +1,4 @@
-/** The parts of the control plane that do not work, such as a full store. */
+/** The parts of the control plane that do not work, such as a full store or a silent member. */
 import { isApiError } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
 import { type Answer, problemAnswer } from "../why/answer.js";
@@ -29,8 +29,10 @@ export async function explainComponents(
         : [];
     });
   } catch (error) {
-    if (isApiError(error, "Forbidden")) onUnchecked("the control plane: forbidden");
-    if (isApiError(error)) return []; // The user lacks the right, or the state is in the past.
-    throw error;
+    if (!isApiError(error)) throw error;
+    // The past has no such state, and some servers do not have the type.
+    if (calls.pastRevision === undefined && error.code !== 404)
+      onUnchecked(`the control plane: ${error.code === 403 ? "forbidden" : error.message}`);
+    return [];
   }
 }

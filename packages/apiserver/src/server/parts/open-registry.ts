@@ -18,7 +18,7 @@ import { openAuthorizers } from "../../authorizers/open-authorizers.js";
 import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
 import { Registry } from "../../registry/registry.js";
 import { objectKey } from "../../storage/key-path.js";
-import { findWriteRefusal } from "../../storage/store-problem.js";
+import { findSilentMembers, findWriteRefusal } from "../../storage/store-problem.js";
 import { WebhookClient } from "../../webhook/webhook-client.js";
 import { AccessControl } from "../access-control.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
@@ -66,7 +66,8 @@ export async function openRegistry(
     catalogue: catalogueOf(options, dependencies),
     recordAuthor: (...write) => history.recordAuthor(...write),
     namespaceCreatedAt: (name) => history.past.findCreateRevision(objectKey(NAMESPACE, { name })),
-    storeProblem: () => findWriteRefusal(store),
+    storeProblem: async () =>
+      (await findWriteRefusal(store)) ?? findSilentMembers(store, dependencies.connectToMember),
     authorizer: access.authorizer,
   });
   opened.add(() => registry.close());

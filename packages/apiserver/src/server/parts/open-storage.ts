@@ -22,7 +22,8 @@ export async function openStorage(
     options.encryption && (await reloadEncryption(options.encryption, { clock, logger, metrics }));
   opened.add(() => encrypted?.close());
   const encryption = encrypted?.encryption;
-  const { store, schema, storage } = connectStorage(options, { clock, encryption });
+  const connected = connectStorage(options, { clock, encryption });
+  const { store, storage } = connected;
   opened.add(() => store.close());
   const history = new History(options.historyMs ?? KEPT_MS, {
     store,
@@ -42,5 +43,5 @@ export async function openStorage(
     record: history.record,
   });
   opened.add(() => compactor.close());
-  return { store, schema, storage, history };
+  return { ...connected, history };
 }
