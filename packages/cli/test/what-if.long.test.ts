@@ -121,6 +121,37 @@ it(
 );
 
 it(
+  "sagong plan fails for a change that deletes a claim, also without --strict",
+  async () => {
+    const { run } = await inNamespace();
+    const labels = { app: "db" };
+    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const set = (replicas: number): string =>
+      JSON.stringify({
+        apiVersion: "apps/v1",
+        kind: "StatefulSet",
+        metadata: { name: "db" },
+        spec: {
+          replicas,
+          selector: { matchLabels: labels },
+          persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" },
+          template: {
+            metadata: { labels },
+            spec: { containers: [{ name: "db", image: "host", command: ["sleep", "600"] }] },
+          },
+          volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+        },
+      });
+    await run(applyCommand, "-f -", { stdin: set(1) });
+    const plan = () => run(planCommand, "-f -", { stdin: set(0) });
+    await expect
+      .poll(plan, { timeout: LIMIT_MS / 2 })
+      .toMatchObject({ code: 4, out: expect.stringContaining("persistentvolumeclaim/data-db-0") });
+  },
+  LIMIT_MS,
+);
+
+it(
   "sagong plan names a service that would lose its pods, and fails for it only with --strict",
   async () => {
     const { run, namespace } = await inNamespace();

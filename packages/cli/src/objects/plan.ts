@@ -1,6 +1,6 @@
 /** `sagong plan`: predicts what an apply would do to objects, pods and nodes. Changes nothing. */
 import { fieldChangeText } from "@sagong/api/patch";
-import { isComplete, planManifests, type PlannedObject } from "@sagong/insight/fork";
+import { isComplete, losesData, planManifests, type PlannedObject } from "@sagong/insight/fork";
 import { type Command, type Style, styleOf } from "@sagong/base/terminal";
 import {
   CommandError,
@@ -27,7 +27,7 @@ interface PlanFlags extends FileFlags, SchedulerFlags {
 export const planCommand: Command = objectCommand<PlanFlags>({
   name: "plan",
   description:
-    "Show what apply would do to objects, pods and nodes, and what it would break. The changes are simulated on a copy in memory, and the cluster is not changed. Exit code 3: not everything would get ready.",
+    "Show what apply would do to objects, pods and nodes, and what it would break. The changes are simulated on a copy in memory, and the cluster is not changed. Exit code 3: not everything would get ready. Exit code 4: data would be lost.",
   usage: "-f FILE [flags]",
   examples: [
     "sagong plan -f web.yaml",
@@ -69,7 +69,10 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
     const warning = completes
       ? ""
       : `${style.bad("The rollout would not complete: not everything would get ready.")}\n`;
-    const text = (): string => `\n${outcomeText(outcome, style)}${warning}`;
+    const loss = losesData(outcome)
+      ? `${style.bad("The plan fails because it loses data. If you want that, apply it without a plan.")}\n`
+      : "";
+    const text = (): string => `\n${outcomeText(outcome, style)}${warning}${loss}`;
     session.io.out(reportText(output, { objects, ...outcome, isComplete: completes }, text));
     if (errors.length === 0) checkOutcome(outcome, { isStrict: flags.strict });
   }

@@ -17,6 +17,12 @@ export type { NodeOutcome } from "./outcome/node-outcome.js";
 export type { PlacedPod, WorkloadOutcome } from "./outcome/workload-outcome.js";
 export { planManifest, type PlannedChange, type PlannedObject } from "./plan-manifest.js";
 export { planManifests } from "./plan-manifests.js";
-export { type Change, isComplete, type Outcome, predictChange } from "./predict-change.js";
+export {
+  type Change,
+  isComplete,
+  losesData,
+  type Outcome,
+  predictChange,
+} from "./predict-change.js";
 export { advanceClock, advanceClockUntil, settle, advanceUntilSettled } from "./virtual-time.js";
 export { predictUndo } from "./predict-undo.js";

@@ -9,17 +9,18 @@ import {
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { type JSONSchemaProps, prune, structuralNode } from "@sagong/api/structural";
-import { type Answer, formatList, problemAnswer } from "../why/answer.js";
+import { formatList, problemAnswer } from "../why/answer.js";
 import { subjectOf } from "../why/subjects.js";
 import { type ClusterCopy, isSameResource, readObject } from "./copy-cluster.js";
+import type { Break } from "./outcome/problem-changes.js";
 import type { ChangeTarget } from "./predict-change.js";
 
 export async function explainLostData(
   copy: ClusterCopy,
   targets: readonly ChangeTarget[],
   unpredicted: Set<string>,
-): Promise<readonly Answer[]> {
-  const answers: Answer[] = [];
+): Promise<readonly Break[]> {
+  const answers: Break[] = [];
   for (const target of targets) {
     if (!isSameResource(target.resource, CUSTOM_RESOURCE_DEFINITIONS)) continue;
     const after = target.object as CustomResourceDefinition | undefined; // The resource was checked.
@@ -50,7 +51,8 @@ export async function explainLostData(
         ? `would lose ${formatList(lost)}, which the new definition does not have`
         : "would be deleted with its definition";
       const more = { subject: subjectOf(resource, key), ...(lost?.[0] && { field: lost[0] }) };
-      answers.push(problemAnswer(`${names.kind.toLowerCase()}/${key.name}`, text, more));
+      const about = `${names.kind.toLowerCase()}/${key.name}`;
+      answers.push({ ...problemAnswer(about, text, more), isLoss: true });
     }
   }
   return answers;

@@ -123,6 +123,11 @@ export function isComplete({ blocked, waiting, workloads, isAtRest }: Outcome): 
   );
 }
 
+/** The data of an ephemeral volume is meant to go with its pod. */
+export function losesData({ breaks }: Outcome): boolean {
+  return breaks.some(({ isLoss, isIntended }) => isLoss && !isIntended);
+}
+
 /** `preemptor`: the highest priority of a pod that has preempted others. */
 async function simulate(
   whole: ClusterCopy,

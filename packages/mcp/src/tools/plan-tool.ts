@@ -9,7 +9,7 @@ import {
   parseManifests,
 } from "@sagong/client/objects";
 import { throwAll } from "@sagong/client/session";
-import { isComplete, planManifests } from "@sagong/insight/fork";
+import { isComplete, losesData, planManifests } from "@sagong/insight/fork";
 import * as z from "zod";
 import type { AgentChanges } from "../changes/agent-changes.js";
 import {
@@ -26,6 +26,8 @@ const MAX_MANIFESTS_LENGTH = 1_000_000;
 const MAX_OBJECTS = 100;
 const NOT_SHOWN =
   "This plan was cut and cannot be applied. Plan fewer objects, or ask for --max-answer-bytes.";
+const LOSES_DATA =
+  "This plan loses data and cannot be applied. Only the user can make this change, with sagong apply.";
 
 /** Without `changes`, no plan gets an id. */
 export function planTool(changes: AgentChanges | undefined): Tool {
@@ -56,6 +58,7 @@ export function planTool(changes: AgentChanges | undefined): Tool {
       const result = { objects, ...outcome, nodes, isComplete: isComplete(outcome) };
       const changed = read.filter((_, at) => objects[at]?.outcome !== "unchanged");
       if (!changes || changed.length === 0) return { result };
+      if (losesData(outcome)) return { result: { refusal: LOSES_DATA, ...result } };
       const writes = await Promise.all(
         read.map(async (one) =>
           bindToCurrent(session, changed.includes(one) ? await recordRequest(session, one) : one),

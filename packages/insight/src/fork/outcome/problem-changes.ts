@@ -3,8 +3,8 @@ import type { Answer } from "../../why/answer.js";
 
 export interface Break extends Answer {
   /**
-   * Whether this claim, volume or snapshot goes with the change, or the backups of this node. Such
-   * breaks come first. An ephemeral volume also has `isIntended`.
+   * Whether data goes with the change: a claim, volume or snapshot, the backups of a node, or the
+   * fields of a custom object. An ephemeral volume also has `isIntended`.
    */
   readonly isLoss?: boolean;
 }
