@@ -71,13 +71,13 @@ it("a write returns a warning about a field that is not applied, also beside an 
   await server.close();
 });
 
-it("creating a BackendTLSPolicy returns a warning that the gateway ignores it", async () => {
+it("creating a BackendTLSPolicy returns a warning that the gateway closes its backends", async () => {
   const server = await openServer();
   const { unattended: _how, ...kind } = UNATTENDED;
   const group = "gateway.networking.k8s.io";
   server.cluster.registry.catalogue.add({ ...kind, group, resource: "backendtlspolicies" });
   const path = `/apis/${group}/v1/namespaces/default/backendtlspolicies`;
   const made = await server.send({ method: "POST", path, body: { metadata: { name: "a" } } });
-  expect(made.headers["warning"]).toContain("neither encrypts nor verifies connections");
+  expect(made.headers["warning"]).toContain("sends no requests to their services");
   await server.close();
 });

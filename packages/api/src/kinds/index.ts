@@ -101,6 +101,7 @@ export {
 export {
   EXPRESSION_SYNTAX,
   findForeignSettings,
+  findProtectingAnnotation,
   type ForeignSettings,
 } from "./networking/foreign-annotations.js";
 export {

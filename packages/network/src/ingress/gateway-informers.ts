@@ -28,10 +28,14 @@ import { usesPatterns } from "./routes/convert-http-route.js";
 import { gatewayClassStatus, gatewayStatus, routeStatus } from "./routes/gateway-conditions.js";
 import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
 import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.js";
+import { TlsPolicies } from "./tls-policies.js";
 
 export const TLS_SECRETS = { fieldSelector: "type=kubernetes.io/tls" };
 const CLASS_NAME = "sagong";
 const RETRY_MS = 1_000;
+/** How often to look for the definition of BackendTLSPolicies, while there are gateways. */
+const DISCOVERY_MS = 5_000;
+const DISCOVERY = "discovery/";
 
 /**
  * Returns the served version of ReferenceGrants: v1beta1 with definitions before 1.5. Undefined if a
@@ -68,6 +72,7 @@ export class GatewayInformers {
   readonly #namespaces;
   readonly #services;
   readonly #secrets;
+  readonly #tlsPolicies: TlsPolicies;
   readonly #queue: WorkQueue;
   /** Loaded when the first route has a regular expression. */
   #compile: PatternCompiler | undefined;
@@ -94,11 +99,17 @@ export class GatewayInformers {
     this.#namespaces = context.informer(NAMESPACES);
     this.#services = context.informer(SERVICES);
     this.#secrets = context.informer(SECRETS, TLS_SECRETS);
+    this.#tlsPolicies = new TlsPolicies(context, () => this.#onChange());
     this.#queue = context.workQueue("gateway_status", (key) => this.#reconcile(key));
   }
 
   /** Must be called after the informers have synced, and before the first plan. */
   async prepare(): Promise<void> {
+    if (this.#gateways.list().length > 0) await this.#tlsPolicies.discover();
+    await this.#loadCompiler();
+  }
+
+  async #loadCompiler(): Promise<void> {
     if (this.#needsCompiler()) this.#compile = await loadPatternCompiler();
   }
 
@@ -112,15 +123,12 @@ export class GatewayInformers {
     this.#grants.onChange(onChange);
     this.#namespaces.onChange(onChange);
     this.#secrets.onChange(onChange);
-    // Only two things matter: whether a service exists, and the addresses of our own service.
-    this.#services.onChange((now, before) => {
-      if (!now || !before || now.status !== before.status) onChange();
-    });
+    this.#services.onChange(onChange);
   }
 
   plan(): GatewayPlan {
     if (this.#plan && this.#needsCompiler()) {
-      this.prepare().then(this.#onChange, (error: unknown) => {
+      this.#loadCompiler().then(this.#onChange, (error: unknown) => {
         this.#context.logger.error("patterns of routes are not read", { error: errorText(error) });
       });
       return this.#plan; // The old plan is used until the compiler is loaded.
@@ -130,6 +138,7 @@ export class GatewayInformers {
       gateways: this.#gateways.list(),
       routes: this.#routes.list(),
       grants: this.#grants.list(),
+      tlsPolicies: this.#tlsPolicies.list(),
       namespaceOf: (name) => this.#namespaces.get(name),
       serviceOf: (key) => this.#services.get(key),
       secretOf: (key) => this.#secrets.get(key),
@@ -142,6 +151,7 @@ export class GatewayInformers {
     add(GATEWAY_CLASSES.resource, this.#classes.list());
     add(GATEWAYS.resource, this.#gateways.list());
     add(HTTP_ROUTES.resource, this.#routes.list());
+    if (this.#gateways.list().length > 0) this.#queue.add(DISCOVERY);
     return this.#plan;
   }
 
@@ -149,11 +159,15 @@ export class GatewayInformers {
     return !this.#compile && this.#routes.list().some(usesPatterns);
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
+  async close(): Promise<void> {
+    await Promise.all([this.#tlsPolicies.close(), this.#queue.close()]);
   }
 
   async #reconcile(work: string): Promise<void> {
+    if (work === DISCOVERY) {
+      if (this.#gateways.list().length > 0) this.#queue.addAfter(DISCOVERY, DISCOVERY_MS);
+      return this.#tlsPolicies.discover();
+    }
     const slash = work.indexOf("/");
     const [resource, key] = [work.slice(0, slash), work.slice(slash + 1)];
     try {

@@ -29,6 +29,15 @@ it.each([
   [`${NGINX}/limit-whitelist`, "10.0.0.1", "ignored"],
   [`${NGINX}/force-ssl-redirect`, "true", "needsHttps"],
   [`${NGINX}/ssl-redirect`, "true", "nothing"],
+  [`${NGINX}/proxy-ssl-verify`, "on", "closedBy"],
+  [`${NGINX}/proxy-ssl-verify`, "off", "nothing"],
+  [`${NGINX}/proxy-ssl-verify-depth`, "2", "ignored"],
+  ["haproxy.org/server-ca", "shop/ca", "closedBy"],
+  ["ingress.kubernetes.io/secure-verify-ca-secret", "ca", "closedBy"],
+  ["ingress.pomerium.io/tls_custom_ca_secret", "ca", "closedBy"],
+  ["ingress.pomerium.io/tls_skip_verify", "true", "ignored"],
+  ["appgw.ingress.kubernetes.io/appgw-trusted-root-certificate", "ca", "closedBy"],
+  ["appgw.ingress.kubernetes.io/use-private-ip", "true", "closedBy"],
   [`${NGINX}/limit-rps`, "8", "ignored"],
   [`${NGINX}/auth-type`, "digest", "closedBy"],
   [`${NGINX}/auth-secret`, "users", "closedBy"],
@@ -66,4 +75,13 @@ it.each([
   ["example.com/author", "shop", "nothing"],
 ])("findForeignSettings() reads %s: %s as %s", (key, value, expected) => {
   expect(annotationEffect(key, value)).toBe(expected);
+});
+
+it.each([
+  [{}, true],
+  [{ [`${NGINX}/ssl-redirect`]: "false" }, false],
+])("an ingress with passwords, TLS and the annotations %j needs HTTPS: %s", (more, needsHttps) => {
+  const annotations = { [`${NGINX}/auth-type`]: "basic", [`${NGINX}/auth-secret`]: "a", ...more };
+  const ingress = { metadata: { annotations }, spec: { tls: [{ secretName: "tls" }] } };
+  expect(findForeignSettings(ingress)).toMatchObject({ closedBy: [], needsHttps });
 });

@@ -4,6 +4,7 @@
  * annotations of ingress-nginx are applied. All others are ignored with a warning.
  */
 import type { Secret } from "../../gen/core-v1.js";
+import type { ObjectMeta } from "../../gen/meta-v1.js";
 import type { Ingress } from "../../gen/networking-v1.js";
 import { type IpRange, parseRange } from "../../meta/ip-range.js";
 import { type PasswordHashes, readPasswordHashes } from "./htpasswd.js";
@@ -53,18 +54,21 @@ const FOREIGN = anyOf(
 const ALLOW_LIST =
   /\/(?:(?:white|allow)-?list(?:-source-range)?|ip[_-](?:white|allow)list|inbound-cidrs)$/;
 const DENY_LIST = /\/(?:black|deny|block)-?list(?:-source-range)?$/;
-/** Annotations that restrict clients, or add configuration that may do so. */
+/** Annotations that restrict clients or verify backends, or add configuration that may do so. */
 const PROTECTS = anyOf(
   "auth|jwt|oidc|mtls|mutual|client-(?:ca|cert|crl)|passthrough|tls\\.options",
   "(?:white|allow|black|deny|block)-?list|source-range|block-path|security-groups|prefix-lists",
   "snippet|config-(?:backend|frontend)|middlewares|plugin|polic(?:y|ies)$|skipper-(?:filter|predicate)",
   "modsecurity|owasp|waf|app-protect|csrf|conditions\\.|actions\\.|allowed_",
+  "(?:allow|block|deny)[\\w-]*-(?:cidrs|ips|user-agents|referers)|private-(?:ip|link)",
+  "verify(?!-depth)|server-ca|custom_ca|ca-cert|trusted-root|serverstransport|upstream-?validation",
 );
 /**
  * Annotations that are named like those in `PROTECTS` but are safe to ignore. Ignoring them lets no
  * additional clients in.
  */
-const HARMLESS = /\/(?:limit-(?:white|allow)list|.*(?:lb|load-balancing|retry|ssl)-policy)$/;
+const HARMLESS =
+  /\/(?:limit-(?:white|allow)list|.*(?:lb|load-balancing|retry|ssl)-policy|.*skip[_-]verify)$/;
 const FORCES_HTTPS =
   /\/(?:force-ssl-redirect|redirect-to-https|force-https|http-to-https|router\.tls)$/;
 const SWITCHED_OFF = /^(?:false|off|no|none|)$/i;
@@ -90,6 +94,11 @@ export function findForeignSettings(
   const { findSecret, compile } = nginx.canary ? {} : sources;
   const users = findUsers(nginx, findSecret);
   const paths = checkPaths(ingress, nginx, { compile, restriction: restrictions[0] });
+  // Passwords stay off plain HTTP if the ingress has TLS, as in ingress-nginx.
+  const hidesPasswords =
+    nginx.basicAuth !== undefined &&
+    (ingress.spec?.tls ?? []).length > 0 &&
+    !keys.includes(`${NGINX_PREFIX}ssl-redirect`);
   return {
     closedBy: [
       ...found.flatMap((one) => (one.type === "close" ? { key: one.key, why: one.why } : [])),
@@ -99,7 +108,7 @@ export function findForeignSettings(
     ],
     allowLists: found.flatMap((one) => (one.type === "allow" ? [one.ranges] : [])),
     denied: found.flatMap((one) => (one.type === "deny" ? one.ranges : [])),
-    needsHttps: found.some(({ type }) => type === "https"),
+    needsHttps: found.some(({ type }) => type === "https") || hidesPasswords,
     ignored: keysOf("ignore"),
     invalid: [
       ...faults.filter((fault) => !closesIngress(fault)),
@@ -109,6 +118,19 @@ export function findForeignSettings(
     nginx,
     users: typeof users === "string" ? undefined : users,
   };
+}
+
+/** The key of another controller's annotation that may protect a gateway, a route or a service. */
+export function findProtectingAnnotation({
+  annotations = {},
+}: Pick<ObjectMeta, "annotations">): string | undefined {
+  return Object.entries(annotations).find(
+    ([key, value]) =>
+      FOREIGN.test(key) &&
+      PROTECTS.test(key.toLowerCase()) &&
+      !HARMLESS.test(key) &&
+      !SWITCHED_OFF.test(value.trim()),
+  )?.[0];
 }
 
 /** A rewrite can confine clients to a part of the service, so it must not be skipped. */
@@ -163,7 +185,7 @@ type Effect =
 
 const UNSUPPORTED: Effect = {
   type: "close",
-  why: "can restrict access, and Sagong cannot apply it",
+  why: "can restrict access or verify a backend, and Sagong cannot apply it",
 };
 
 function effectOf(key: string, value: string, ingress: Ingress): Effect {

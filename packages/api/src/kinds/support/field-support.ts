@@ -465,7 +465,7 @@ export const APPLIED_ANNOTATIONS: readonly string[] = [SOURCE_RANGES_ANNOTATION]
 export const IGNORED_GATEWAY_RESOURCES: ReadonlyMap<string, string> = new Map([
   [
     "backendtlspolicies",
-    "Sagong's gateway neither encrypts nor verifies connections because of them",
+    "Sagong's gateway cannot verify backends, so it sends no requests to their services",
   ],
   ...[
     "grpcroutes",

@@ -105,7 +105,7 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
       resourceRule(`${READ} create`, "ingressclasses", "networking.k8s.io"),
       resourceRule(READ, "ingresses", "networking.k8s.io"),
       resourceRule("patch update", "ingresses/status", "networking.k8s.io"),
-      resourceRule(READ, "gateways httproutes referencegrants", GATEWAY),
+      resourceRule(READ, "backendtlspolicies gateways httproutes referencegrants", GATEWAY),
       resourceRule(`${READ} create`, "gatewayclasses", GATEWAY),
       resourceRule(
         "patch update",

@@ -90,7 +90,7 @@ describe("explain() of ingresses", () => {
     };
     const key = "nginx.ingress.kubernetes.io/auth-url";
     expect(explainWithClass(key)).toMatchObject({
-      text: `answers all requests with 403: its annotation ${key} can restrict access, and Sagong cannot apply it`,
+      text: `answers all requests with 403: its annotation ${key} can restrict access or verify a backend, and Sagong cannot apply it`,
       field: `metadata.annotations[${key}]`,
     });
     expect(explainWithClass(key, "nginx").isWell).toBe(true);

@@ -4,7 +4,7 @@
  */
 import { NAMESPACES, SERVICES, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
-import { allowsExternalBackends, CONTROLLER_NAME } from "@sagong/api/kinds";
+import { allowsExternalBackends, CONTROLLER_NAME, findProtectingAnnotation } from "@sagong/api/kinds";
 import { portsOf } from "@sagong/api/types";
 import type { ServicePortKey } from "@sagong/network/ingress/routes";
 import { type Answer, formatList, healthyAnswer, nameOf, problemAnswer } from "../answer.js";
@@ -49,6 +49,13 @@ export function followBackend(facts: Facts, use: BackendUse): readonly Answer[] 
       help: [otherServicesHelp(facts, use.service)],
     };
     return fault(`which ${text}`, { field: fields.name, ...advice });
+  }
+  const protection = controller === CONTROLLER_NAME && findProtectingAnnotation(service.metadata);
+  if (protection) {
+    return fault(`which is closed, because Sagong cannot apply its annotation ${protection}`, {
+      field: fields.name,
+      help: ["remove the annotation, or install its controller and use that class"],
+    });
   }
   const isExternal = service.spec?.type === "ExternalName";
   if (isExternal && controller === CONTROLLER_NAME && forbidsExternalNames(facts, namespace)) {

@@ -39,6 +39,44 @@ function faultReasonsOf(objects: Partial<GatewayObjects>) {
 }
 
 describe("planGateways()", () => {
+  it.each([
+    ["a", {}, "UnsupportedProtocol"],
+    ["a", { sectionName: "http" }, "UnsupportedProtocol"],
+    ["a", { sectionName: "metrics" }, undefined],
+    ["a", { name: "api" }, undefined],
+    ["b", {}, undefined],
+  ])(
+    "with a BackendTLSPolicy in %s for %j reports %s, and then has no backend",
+    (namespace, target, reason) => {
+      const spec = { targetRefs: [{ kind: "Service", name: "web", ...target }] };
+      const objects = {
+        routes: [route({ rules: [toWeb] })],
+        serviceOf: () => ({ metadata: {}, spec: { ports: [{ name: "http", port: 80 }] } }),
+        tlsPolicies: [{ metadata: { namespace, name: "verify" }, spec }],
+      };
+      expect(faultReasonsOf(objects)).toEqual([undefined, reason]);
+      const service = reason ? undefined : { name: "web" };
+      expect(plan(objects).routes).toMatchObject([{ action: { backends: [{ service }] } }]);
+    },
+  );
+
+  it("closes what the annotations of other controllers protect", () => {
+    const annotations = { "konghq.com/plugins": "key" };
+    const open = route({ rules: [toWeb] });
+    const guarded = { ...open, metadata: { ...open.metadata, annotations } };
+    const infrastructure = { annotations: { "networking.gke.io/load-balancer-type": "Internal" } };
+    const closed = [{ action: { type: "refuse" } }];
+    expect(plan({ routes: [guarded] }).routes).toMatchObject(closed);
+    expect(plan({ routes: [open], gateways: [gateway({ infrastructure })] }).routes).toMatchObject(
+      closed,
+    );
+    const serviceOf = () => ({ metadata: { annotations } });
+    expect(faultReasonsOf({ routes: [open], serviceOf })).toEqual([
+      undefined,
+      "UnsupportedProtocol",
+    ]);
+  });
+
   it("routes the hostnames that match both listener and route", () => {
     const spec = { hostnames: ["*.example.com", "other.org"], rules: [toWeb] };
     const listeners = [{ ...listener, hostname: "a.b.example.com" }];

@@ -17,7 +17,7 @@ import type {
   ParentReference,
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
-import { CONTROLLER_NAME } from "@sagong/api/kinds";
+import { CONTROLLER_NAME, findProtectingAnnotation } from "@sagong/api/kinds";
 import type { CertificateBinding } from "./certificate-use.js";
 import {
   actionOf,
@@ -48,12 +48,26 @@ export interface GatewayObjects {
   readonly gateways: readonly Gateway[];
   readonly routes: readonly HTTPRoute[];
   readonly grants: readonly ReferenceGrant[];
+  /** Default: none. */
+  readonly tlsPolicies?: readonly BackendTlsPolicy[] | undefined;
   readonly namespaceOf: (name: string) => Namespace | undefined;
   readonly serviceOf: (key: string) => Service | undefined;
   readonly secretOf: (key: string) => Secret | undefined;
   /** Returns the reason why a secret has no usable certificate and key. */
   readonly findCertificateError: (secret: Secret) => string | undefined;
   readonly compile: PatternCompiler;
+}
+
+/** A kind that only Gateway API's own definitions add. */
+export interface BackendTlsPolicy extends KubeObject {
+  readonly spec?: {
+    readonly targetRefs?: readonly {
+      readonly kind?: string;
+      readonly name: string;
+      /** The name of a port. Default: all ports. */
+      readonly sectionName?: string;
+    }[];
+  };
 }
 
 export interface PlannedListener {
@@ -289,7 +303,7 @@ function mirrorFractionOf({ percent = 100, fraction }: HTTPRequestMirrorFilter):
 function findBackendFault(
   { group = "", kind = "Service", name, namespace: other, port }: BackendObjectReference,
   route: HTTPRoute,
-  { grants, serviceOf }: GatewayObjects,
+  { grants, serviceOf, tlsPolicies = [] }: GatewayObjects,
 ): ConditionFault | undefined {
   const own = namespaceOf(route);
   const namespace = other ?? own;
@@ -307,10 +321,31 @@ function findBackendFault(
     const message = `the service ${namespace}/${name} has the type ExternalName`;
     return { reason: "InvalidKind", message };
   }
-  const { appProtocol } = service.spec?.ports?.find((one) => one.port === port) ?? {};
+  const { appProtocol, name: portName } =
+    service.spec?.ports?.find((one) => one.port === port) ?? {};
+  const policy = tlsPolicies.find((one) => isPolicyOf(one, target, portName));
+  const protection = policy
+    ? `the BackendTLSPolicy ${policy.metadata.name}`
+    : findProtectingAnnotation(service.metadata);
+  if (protection !== undefined) {
+    const message = `the service ${namespace}/${name} gets no requests, because Sagong cannot apply ${protection}: remove it, or use another gateway class`;
+    return { reason: "UnsupportedProtocol", message };
+  }
   if (backendProtocolOf(appProtocol)) return undefined;
   const message = `the port ${port} of ${namespace}/${name} has the protocol ${appProtocol}`;
   return { reason: "UnsupportedProtocol", message };
+}
+
+function isPolicyOf(
+  { metadata, spec }: BackendTlsPolicy,
+  service: { readonly namespace: string; readonly name: string },
+  portName: string | undefined,
+): boolean {
+  if (metadata.namespace !== service.namespace) return false;
+  return (spec?.targetRefs ?? []).some(
+    ({ kind, name, sectionName = portName }) =>
+      kind === "Service" && name === service.name && sectionName === portName,
+  );
 }
 
 function certificatesOf(

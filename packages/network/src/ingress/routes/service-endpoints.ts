@@ -1,6 +1,7 @@
 /** Selects the endpoints for requests to a service port. */
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { findProtectingAnnotation } from "@sagong/api/kinds";
 import { onDemandEndpoint } from "../../proxy/plan/on-demand-endpoint.js";
 
 export interface ServiceEndpoints {
@@ -74,6 +75,8 @@ export function serviceEndpoints(
 ): ServiceEndpoints {
   const none = (fault: string): ServiceEndpoints => ({ endpoints: [], isHttp2: false, fault });
   if (!service?.spec) return none("the service that the route names does not exist");
+  if (findProtectingAnnotation(service.metadata) !== undefined)
+    return none("the service is closed, because it has a protecting annotation that cannot be applied");
   const { externalName, ports, type } = service.spec;
   const isExternal = type === "ExternalName";
   const port =

@@ -4,6 +4,7 @@
  * field may restrict access, so it closes its listener or rule.
  */
 import type { Gateway, HTTPRoute, HTTPRouteRule, Listener } from "@sagong/api/gen/gateway-v1";
+import { findProtectingAnnotation } from "@sagong/api/kinds";
 
 /** Returns the paths of the gateway's fields that have no effect. */
 export function findIgnoredGatewayFields(gateway: Gateway): readonly string[] {
@@ -37,7 +38,11 @@ export function findIgnoredRouteFields(route: HTTPRoute): readonly string[] {
 export function findClosingListenerField(gateway: Gateway, listener: Listener): string | undefined {
   const spec: NewerGatewaySpec = gateway.spec;
   const at = `spec.listeners[${spec.listeners.indexOf(listener)}]`;
+  const infrastructure = Object.entries(spec.infrastructure?.annotations ?? {});
+  if (infrastructure.some((entry) => PRIVATE_BALANCER.test(entry.join("="))))
+    return "spec.infrastructure.annotations";
   const [unknown] = [
+    ...findProtectingAnnotations(gateway),
     ...findUnknownFields("spec", spec, KNOWN.gateway),
     ...findUnknownFields("spec.tls", spec.tls, KNOWN.gatewayTls),
     ...findUnknownFields(at, listener, KNOWN.listener),
@@ -53,10 +58,12 @@ export function findClosingListenerField(gateway: Gateway, listener: Listener): 
 }
 
 /** Returns the path of the first field that closes the rule. Filters are checked by their type. */
-export function findClosingRuleField({ spec }: HTTPRoute, rule: HTTPRouteRule): string | undefined {
+export function findClosingRuleField(route: HTTPRoute, rule: HTTPRouteRule): string | undefined {
+  const { spec } = route;
   const { matches = [], backendRefs = [] } = rule;
   const at = `spec.rules[${spec.rules?.indexOf(rule)}]`;
   return [
+    ...findProtectingAnnotations(route),
     ...findUnknownFields("spec", spec, KNOWN.route),
     ...findUnknownFields(at, rule, KNOWN.rule),
     ...matches.flatMap((one, i) => findUnknownFields(`${at}.matches[${i}]`, one, KNOWN.match)),
@@ -102,6 +109,13 @@ const KNOWN = {
 };
 /** Matches the TLS options with which other controllers ask for client certificates. */
 const MUTUAL_TLS = /mutual|mtls|client-?(?:ca|cert)/i;
+/** Matches the annotations with which clouds keep a load balancer off the internet. */
+const PRIVATE_BALANCER = /(?:=internal|internal=true)$/i;
+
+function findProtectingAnnotations({ metadata }: Gateway | HTTPRoute): readonly string[] {
+  const key = findProtectingAnnotation(metadata);
+  return key === undefined ? [] : [`metadata.annotations.${key}`];
+}
 
 function findUnknownFields(
   at: string,
