@@ -1,4 +1,7 @@
-/** Reads the Secrets that the answers of an inquiry may quote, and hides their values. */
+/**
+ * Reads the Secrets that the answers of an inquiry may quote, and hides their values. On other
+ * clusters than Sagong, it reads only those that the explained pods name.
+ */
 import { isApiError, type KubeObject, SECRETS } from "@sagong/api";
 import type { ApiCalls } from "@sagong/client/objects";
 import { AnswerMask, WITHOUT_HELM } from "../secrets/answer-mask.js";
@@ -9,11 +12,17 @@ import { hasEvidence } from "./earlier-failure.js";
 export class InquiryMask {
   readonly #calls: ApiCalls;
   readonly #replies: ReadonlyMap<string, Reply>;
+  readonly #isForeign: () => Promise<boolean>;
   /** By namespace. Undefined if the server does not list them. */
   readonly #secrets = new Map<string, Promise<readonly KubeObject[] | undefined>>();
 
   /** `replies` are the data from which the answers are made. */
-  constructor(calls: ApiCalls, replies: ReadonlyMap<string, Reply>) {
+  constructor(
+    calls: ApiCalls,
+    replies: ReadonlyMap<string, Reply>,
+    isForeign: () => Promise<boolean>,
+  ) {
+    this.#isForeign = isForeign;
     this.#calls = calls;
     this.#replies = replies;
   }
@@ -40,11 +49,14 @@ export class InquiryMask {
     objects: readonly KubeObject[],
   ): Promise<(answer: Answer) => Answer> {
     const mask = new AnswerMask();
-    const lists = await Promise.all(namespaces.map((name) => this.#listSecrets(name)));
+    const isForeign = await this.#isForeign();
+    const lists = await Promise.all(
+      (isForeign ? [] : namespaces).map((name) => this.#listSecrets(name)),
+    );
     mask.addSecrets([...lists.flatMap((list) => list ?? []), ...objects]);
     mask.noteResponse(objects);
     let isIncomplete = lists.includes(undefined);
-    const quoting = answers.filter(hasEvidence);
+    const quoting = answers.filter((one) => hasEvidence(one) || (isForeign && !one.isWell));
     if (quoting.length > 0) {
       // An answer about a workload may quote a pod's log without naming the pod.
       const logs = [...this.#replies].filter(

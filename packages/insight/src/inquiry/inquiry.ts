@@ -58,7 +58,7 @@ export class Inquiry {
   constructor(session: InquirySession, options: InquiryOptions = {}) {
     this.#options = options;
     this.#session = session;
-    this.#mask = new InquiryMask(session.calls, this.#replies);
+    this.#mask = new InquiryMask(session.calls, this.#replies, () => this.isForeign());
   }
 
   /** Explains an object. Rejects with `ApiError` if it does not exist. */

@@ -4,7 +4,11 @@
  */
 import { NAMESPACES, SERVICES, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
-import { allowsExternalBackends, CONTROLLER_NAME, findProtectingAnnotation } from "@sagong/api/kinds";
+import {
+  allowsExternalBackends,
+  CONTROLLER_NAME,
+  findProtectingAnnotation,
+} from "@sagong/api/kinds";
 import { portsOf } from "@sagong/api/types";
 import type { ServicePortKey } from "@sagong/network/ingress/routes";
 import { type Answer, formatList, healthyAnswer, nameOf, problemAnswer } from "../answer.js";
