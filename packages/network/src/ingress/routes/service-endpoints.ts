@@ -76,7 +76,9 @@ export function serviceEndpoints(
   const none = (fault: string): ServiceEndpoints => ({ endpoints: [], isHttp2: false, fault });
   if (!service?.spec) return none("the service that the route names does not exist");
   if (findProtectingAnnotation(service.metadata) !== undefined)
-    return none("the service is closed, because it has a protecting annotation that cannot be applied");
+    return none(
+      "the service is closed, because it has a protecting annotation that cannot be applied",
+    );
   const { externalName, ports, type } = service.spec;
   const isExternal = type === "ExternalName";
   const port =
