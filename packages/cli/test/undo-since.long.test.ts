@@ -180,7 +180,8 @@ describe("undo --since", () => {
       metadata: { ...key("orders"), ownerReferences },
       spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
     });
-    const { out } = await undo("--by ann --yes --force");
+    const { out, code } = await undo("--by ann --yes --force");
+    expect(code).toBe(1);
     expect(out).toContain("orders: you would lose the data of the claim orders (1Gi)\n");
     expect(out).toContain(
       "owner: you would lose the data of the claim orders (1Gi), which it owns",

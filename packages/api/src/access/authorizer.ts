@@ -11,6 +11,8 @@ export interface Decision {
    * that no authorizer allows is refused.
    */
   readonly verdict: "allow" | "deny" | "none";
+  /** The store version since which the allowing rule is unchanged, if that is known. */
+  readonly grantedAt?: number;
   /** Shown in access reviews and at the end of a refusal. May be empty. */
   readonly reason: string;
 }

@@ -32,6 +32,8 @@ export const STATE_KEY: string = `${ROOT}/state`;
  * reported all earlier changes.
  */
 export const TURN_KEY: string = `${ROOT}/turn`;
+/** Key below the registry's root that has the author of the latest listed write. */
+export const AUTHOR_KEY: string = `/${HISTORY_FOLDER}/author`;
 export const CHANGES_PREFIX: string = `${ROOT}/changes/`;
 export const NOTES_PREFIX: string = `${ROOT}/notes/`;
 

@@ -7,10 +7,12 @@ import { isBuiltInUser } from "@sagong/api/access";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
+import type { WriteNote } from "../storage/storage.js";
 import { isExcludedFromHistory } from "./history-keys.js";
-import { BUSY_FOLDERS } from "./listed-changes.js";
+import { BUSY_FOLDERS, isListedFolder } from "./listed-changes.js";
 import { HistoryReader, type PastDependencies } from "./past.js";
 import { Recorder } from "./recorder.js";
+import { encodeAuthor } from "./stored-authors.js";
 import { WriteAuthors } from "./write-authors.js";
 
 export interface HistoryDependencies {
@@ -32,10 +34,12 @@ export class History {
   readonly #notes: WriteAuthors;
   readonly #recorder: Recorder | undefined;
   readonly #tasks: TaskGroup;
+  readonly #clock: Clock;
 
   /** `keptMs` is the retention time. With 0, only the store's own history is available. */
   constructor(keptMs: number, dependencies: HistoryDependencies) {
     this.#notes = new WriteAuthors({ ...dependencies, isRecorded: keptMs > 0 });
+    this.#clock = dependencies.clock;
     const notes = this.#notes;
     this.past = new HistoryReader({ ...dependencies, notes });
     this.#recorder = keptMs > 0 ? new Recorder(keptMs, { ...dependencies, notes }) : undefined;
@@ -50,6 +54,18 @@ export class History {
   resume(): void {
     const recorder = this.#recorder;
     if (recorder) this.#tasks.run("resume", () => recorder.resume());
+  }
+
+  /** The note to store with a write. Most writes have none: those of the cluster to its pods, nodes, events and leases. */
+  noteOf(
+    kinds: readonly KindDefinition[],
+    { user }: { readonly user: User },
+  ): WriteNote | undefined {
+    const folders = kinds.map(({ storage }) => storage.folder).filter(isListedFolder);
+    const busy = folders.filter((folder) => BUSY_FOLDERS.has(folder));
+    const listed = isBuiltInUser(user.name) ? [] : busy;
+    if (folders.length === busy.length && listed.length === 0) return undefined;
+    return encodeAuthor(this.#clock.wallMs(), user.name, ...listed);
   }
 
   /** Records the author of a write. The registry calls this after each write. */

@@ -23,6 +23,10 @@ const UNLISTED_FOLDERS: readonly string[] = [...LEFT_OUT, "events", "ipaddresses
 
 const NOT_QUIET = [...BUSY_FOLDERS, ...UNLISTED_FOLDERS].map(rangeOfFolder);
 
+export function isListedFolder(folder: string): boolean {
+  return !UNLISTED_FOLDERS.includes(folder);
+}
+
 /** Whether the key is in a folder that is always searched. */
 export function isQuietKey(key: string): boolean {
   return !NOT_QUIET.some(({ from }) => key.startsWith(from));

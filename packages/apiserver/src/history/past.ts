@@ -21,6 +21,7 @@ import { candidateNoteParts } from "./parts-near.js";
 import { folderOf, type RawValue, type RecordedChange } from "./record-codec.js";
 import { rangeInPages, HistoryPartReader } from "./record-reader.js";
 import { readState, type RecordingState, type StoredState } from "./record-state.js";
+import { StoredAuthors } from "./stored-authors.js";
 import type { WriteAuthors } from "./write-authors.js";
 
 export interface PastDependencies {
@@ -78,7 +79,7 @@ export class HistoryReader {
 
   constructor(dependencies: PastDependencies) {
     this.#dependencies = dependencies;
-    this.#record = new HistoryPartReader(dependencies.store);
+    this.#record = new HistoryPartReader(dependencies.store, new StoredAuthors(dependencies));
   }
 
   /**

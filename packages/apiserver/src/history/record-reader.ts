@@ -26,6 +26,7 @@ import {
   type AuthorNote,
 } from "./record-codec.js";
 import { SharedReadCache } from "./shared-reads.js";
+import type { StoredAuthors } from "./stored-authors.js";
 
 const CALL_LIMIT_MS = 10_000;
 /**
@@ -41,6 +42,7 @@ const NOTES_BYTES = 8 * 1024 * 1024;
 
 export class HistoryPartReader {
   readonly #store: Pick<EtcdClient, "range">;
+  readonly #authors: StoredAuthors;
   readonly #parts = new SharedReadCache<Uint8Array>(PARTS_BYTES, ({ byteLength }) => byteLength);
   readonly #folders = new SharedReadCache<FolderChanges>(
     FOLDERS_BYTES,
@@ -51,8 +53,9 @@ export class HistoryPartReader {
     ({ byteLength }) => byteLength,
   );
 
-  constructor(store: Pick<EtcdClient, "range">) {
+  constructor(store: Pick<EtcdClient, "range">, authors: StoredAuthors) {
     this.#store = store;
+    this.#authors = authors;
   }
 
   /** Names of all parts that end after `revision`, in order. */
@@ -100,12 +103,10 @@ export class HistoryPartReader {
   async readPendingNotes(): Promise<readonly AuthorNoteTable[]> {
     const rangeEnd = prefixEnd(encodeUtf8(NOTES_PREFIX));
     const kvs = await this.#range(NOTES_PREFIX, { rangeEnd, keysOnly: true, limit: KEYS_AT_ONCE });
-    return Promise.all(
-      kvs.map(({ key, modRevision }) => {
-        const name = `${decodeUtf8(key)}/${modRevision}`;
-        return this.#notes.get(name, () => this.#readNotes(key));
-      }),
+    const batches = kvs.map(({ key, modRevision }) =>
+      this.#notes.get(`${decodeUtf8(key)}/${modRevision}`, () => this.#readNotes(key)),
     );
+    return Promise.all([...batches, this.#authors.read()]);
   }
 
   /**

@@ -19,12 +19,14 @@ import {
   CompareTarget,
   DeleteRangeRequest,
   type Event,
+  EventType,
   PutRequest,
   type RequestOp,
   type EtcdClient,
 } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";
 import {
+  AUTHOR_KEY,
   CHANGES_PREFIX,
   isExcludedFromHistory,
   NOTES_PREFIX,
@@ -38,11 +40,13 @@ import {
   decodeNotes,
   encodePart,
   folderOf,
+  type HistoryPart,
   type RecordedChange,
   type AuthorNote,
 } from "./record-codec.js";
 import { succeedsUnlessCompacted } from "./compacted-revisions.js";
 import { encodeState, readState, type RecordingState, type StoredState } from "./record-state.js";
+import { decodeAuthor } from "./stored-authors.js";
 import type { WriteAuthors } from "./write-authors.js";
 
 export interface RecorderDependencies {
@@ -149,6 +153,7 @@ export class Recorder {
     };
     let state: StoredState | undefined = known;
     let changes: RecordedChange[] = [];
+    let notes: AuthorNote[] = [];
     let bytes = 0;
     const stop = (): void => ending.abort(signal?.reason);
     const giveUp = (): void =>
@@ -161,6 +166,7 @@ export class Recorder {
         limit.cancel();
         limit = clock.schedule(STALL_LIMIT_MS, giveUp);
         for (const event of events) {
+          notes.push(...storedAuthors(event, span));
           const change = recordedChange(event, { after, now });
           if (!change) continue;
           changes.push(change);
@@ -169,9 +175,13 @@ export class Recorder {
         const isLast = revision >= now;
         if (!isLast && bytes < PART_BYTES) continue;
         const to = Math.min(revision, now);
-        state = await this.#write(state, changes, { ...from, recorded: to, recordedMs: ms });
+        state = await this.#write(
+          state,
+          { changes, notes },
+          { ...from, recorded: to, recordedMs: ms },
+        );
         if (isLast || !state) return; // Without a state, another server was faster.
-        [changes, bytes] = [[], 0];
+        [changes, notes, bytes] = [[], [], 0];
       }
       throw ending.signal.reason;
     } finally {
@@ -184,12 +194,14 @@ export class Recorder {
   /** Undefined if another server has written in the meantime. */
   async #write(
     known: StoredState | undefined,
-    changes: readonly RecordedChange[],
+    { changes, notes }: HistoryPart,
     state: RecordingState,
   ): Promise<StoredState | undefined> {
     const { store } = this.#dependencies;
     const noted = await this.#readAuthorNotes();
-    const part = await encodePart({ changes, notes: noted.notes });
+    const versions = new Set(noted.notes.map(({ version }) => version));
+    const lost = notes.filter(({ version }) => !versions.has(version));
+    const part = await encodePart({ changes, notes: [...noted.notes, ...lost] });
     const name = { to: state.recorded, ms: state.recordedMs };
     const pieces: PutRequest[] = [];
     for (let at = 0; at < part.length; at += PIECE_BYTES) {
@@ -286,6 +298,13 @@ function recordedChange(
   if (isExcludedFromHistory(folderOf(key))) return undefined;
   const before = prevKv && { bytes: prevKv.value, version: prevKv.modRevision };
   return { key, version: kv.modRevision, before };
+}
+
+function storedAuthors({ kv, type }: Event, { after, now }: RevisionSpan): readonly AuthorNote[] {
+  if (!kv || type === EventType.DELETE || kv.modRevision <= after || kv.modRevision > now)
+    return [];
+  const isAuthor = decodeUtf8(kv.key) === STORE_ROOT + AUTHOR_KEY;
+  return isAuthor ? decodeAuthor({ bytes: kv.value, version: kv.modRevision }) : [];
 }
 
 function deleteOp(from: string, to?: string): RequestOp {

@@ -1,8 +1,8 @@
 /**
  * Records the author and time of each write, because the store knows neither. Each API server keeps
  * these notes for its own writes in memory, which is cheap. Every few seconds, the server stores
- * its notes for the other servers. A killed server loses its latest notes, but the managed fields
- * still name the writing program.
+ * its notes for the other servers. A killed server loses its latest notes, so the writes that an
+ * undo needs also store their author themselves (stored-authors.ts).
  */
 import {
   type Clock,

@@ -22,6 +22,7 @@ import { getExpectedVersion } from "./expected-version.js";
 import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";
 import {
   nowText,
+  restoreIfSecret,
   runSlowValidation,
   throwIfInvalid,
   type WriteDependencies,
@@ -42,7 +43,8 @@ export async function createObject(
 ): Promise<KubeObject> {
   const { schema, pause } = dependencies;
   await pause();
-  const stored = toStored(schema, kind, given);
+  const restoring = restoreIfSecret({ kind, context }, given, dependencies);
+  const stored = toStored(schema, kind, restoring ? await restoring : given);
   await pause();
   const object = applyDefaults(schema, kind, stored);
   await pause();
@@ -138,7 +140,8 @@ async function tryCreate(
       ttlSeconds,
       batchKey,
     };
-    const version = await storage.commit([change, ...beside], dependencies.conditions);
+    const note = dependencies.noteOf([kind], context);
+    const version = await storage.commit([change, ...beside], dependencies.conditions, [], note);
     if (version === undefined) {
       await allocator.release(allocated, dependencies);
       return undefined;

@@ -48,13 +48,14 @@ export function deleteObject(
         kind,
         withResourceVersion({ object: marked, version: stored.version }).object,
       );
+    const note = dependencies.noteOf([kind], context);
     if (canBeRemoved(kind, marked)) {
       // Watches report a deleted object's last state, so that state is written before the deletion.
       const last =
         explained === before
           ? stored.version
           : await storage.update(path, withoutResourceVersion(explained), stored.version);
-      const version = last === undefined ? undefined : await storage.delete(path, last);
+      const version = last === undefined ? undefined : await storage.delete(path, last, note);
       if (version === undefined) return undefined;
       dependencies.recordAuthor(kind, version, context);
       await allocatorOf(kind).release(before, dependencies);
@@ -67,7 +68,13 @@ export function deleteObject(
     }
     if (equalTrees(withoutResourceVersion(marked), withoutResourceVersion(stored.object)))
       return isLatest ? fromStored(kind, before) : undefined;
-    const version = await storage.update(path, withoutResourceVersion(marked), stored.version);
+    const version = await storage.update(
+      path,
+      withoutResourceVersion(marked),
+      stored.version,
+      undefined,
+      note,
+    );
     if (version === undefined) return undefined;
     dependencies.cacheWrite(kind, { object: marked, version });
     dependencies.recordAuthor(kind, version, context);

@@ -15,7 +15,8 @@ export async function deleteUnreadable(
   } catch (error) {
     if (!(error instanceof UnreadableObjectError)) throw error;
     if (context.dryRun) return;
-    const version = await dependencies.storage.delete(objectKey(kind, key), error.version);
+    const note = dependencies.noteOf([kind], context);
+    const version = await dependencies.storage.delete(objectKey(kind, key), error.version, note);
     if (version === undefined) throw conflict(kind, key.name);
     return dependencies.recordAuthor(kind, version, context);
   }

@@ -83,6 +83,9 @@ export interface RegistryDependencies {
   readonly admission?: AdmissionChain;
   /** Called after each successful write, with its version and author. */
   readonly recordAuthor?: WriteDependencies["recordAuthor"];
+  /** Default: writes have no notes. */
+  readonly noteOf?: WriteDependencies["noteOf"];
+  readonly restoreSecret?: WriteDependencies["restoreSecret"];
   /**
    * Returns the version at which a namespace was created, if the namespace exists. By default,
    * users may read all versions.
@@ -184,6 +187,7 @@ export class Registry {
       cacheWrite: (kind, stored) =>
         this.#objectCacheOf(kind)?.cacheWrite(objectKey(kind, keyOf(stored.object)), stored),
       recordAuthor: dependencies.recordAuthor ?? (() => {}),
+      noteOf: dependencies.noteOf ?? (() => undefined),
       read: async (resource, key) => {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind)) return undefined;
@@ -239,12 +243,18 @@ export class Registry {
    * finished, and admission treats its writes as a dry run.
    */
   begin({ isDryRun }: { readonly isDryRun: boolean }): Transaction {
-    const { admission: chain, authorizer, catalogue, recordAuthor } = this.#writes;
+    const { admission: chain, authorizer, catalogue, recordAuthor, noteOf } = this.#writes;
     const admission = isDryRun ? new DryRunAdmission(chain) : chain;
-    const same = { ...this.#dependencies, admission, authorizer, catalogue };
+    const { restoreSecret: restore } = this.#dependencies;
+    const restoreSecret: typeof restore =
+      restore && isDryRun
+        ? (secret, context) => restore(secret, { ...context, dryRun: true })
+        : restore;
+    const same = { ...this.#dependencies, admission, authorizer, catalogue, restoreSecret };
     return new Transaction({
       storage: same.storage,
       recordAuthor,
+      noteOf,
       open: (own) => new Registry({ ...same, ...own }, this),
     });
   }

@@ -10,6 +10,7 @@ import { PendingLists } from "./pending-lists.js";
 import type { Registry, RegistryDependencies } from "./registry.js";
 
 type RecordAuthor = NonNullable<RegistryDependencies["recordAuthor"]>;
+type NoteOf = NonNullable<RegistryDependencies["noteOf"]>;
 
 export interface TransactionDependencies {
   readonly storage: Storage;
@@ -18,6 +19,7 @@ export interface TransactionDependencies {
     dependencies: Pick<RegistryDependencies, "recordAuthor" | "pending" | "storage">,
   ) => Registry;
   readonly recordAuthor: RecordAuthor;
+  readonly noteOf: NoteOf;
 }
 
 export class Transaction {
@@ -25,11 +27,13 @@ export class Transaction {
   readonly registry: Registry;
   readonly #storage: TransactionStorage;
   readonly #recordAuthor: RecordAuthor;
+  readonly #noteOf: NoteOf;
   readonly #written = new Map<KindDefinition, WriteContext>();
 
-  constructor({ storage, open, recordAuthor }: TransactionDependencies) {
+  constructor({ storage, open, recordAuthor, noteOf }: TransactionDependencies) {
     this.#storage = new TransactionStorage(storage);
     this.#recordAuthor = recordAuthor;
+    this.#noteOf = noteOf;
     this.registry = open({
       storage: this.#storage,
       pending: new PendingLists(this.#storage),
@@ -49,12 +53,14 @@ export class Transaction {
    * that the transaction depends on has changed.
    */
   async finish(): Promise<number | undefined> {
-    const version = await this.#storage.finish();
-    // If the transaction changed nothing, the version belongs to another client's write.
-    if (version === undefined || !this.#storage.hasChanges) return version;
     // The first author of a version counts, so the server's own additions come last.
     const rankOf = ({ user }: WriteContext): number => Number(user === SERVER_CONTEXT.user);
     const written = [...this.#written].toSorted(([, a], [, b]) => rankOf(a) - rankOf(b));
+    const author = written[0]?.[1];
+    const note = author && this.#noteOf([...this.#written.keys()], author);
+    const version = await this.#storage.finish(note);
+    // If the transaction changed nothing, the version belongs to another client's write.
+    if (version === undefined || !this.#storage.hasChanges) return version;
     for (const [kind, context] of written) this.#recordAuthor(kind, version, context);
     return version;
   }

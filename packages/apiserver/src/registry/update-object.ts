@@ -31,6 +31,7 @@ import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
 import {
   nowText,
+  restoreIfSecret,
   runSlowValidation,
   throwIfInvalid,
   type WriteDependencies,
@@ -61,7 +62,9 @@ export function updateObject(
   return guaranteedUpdate(request, dependencies, async (stored, isLatest) => {
     const before = withResourceVersion(stored).object;
     await pause();
-    const changed = await change(fromStored(kind, before));
+    const asked = await change(fromStored(kind, before));
+    const restoring = restoreIfSecret(request, asked, dependencies);
+    const changed = restoring ? await restoring : asked;
     await pause();
     const { managedFields: requestedFields, ...metadata } = changed.metadata;
     const given = toStored(schema, kind, { ...changed, metadata }, before);
@@ -78,7 +81,7 @@ export function updateObject(
     if (isSame && !(stored.isStale && isLatest))
       return isLatest ? fromStored(kind, before) : undefined;
     if (!context.dryRun && canBeRemoved(kind, next)) {
-      const gone = await storage.delete(path, stored.version);
+      const gone = await storage.delete(path, stored.version, dependencies.noteOf([kind], context));
       if (gone === undefined) return undefined;
       dependencies.recordAuthor(kind, gone, context);
       // Values that only `next` names were never reserved, and may belong to another service.
@@ -115,9 +118,10 @@ async function replaceStored(
   const { namespace, name = "" } = before.metadata;
   const [key, object] = [objectKey(kind, { namespace, name }), withoutResourceVersion(allocated)];
   const expected = stored.version;
+  const note = dependencies.noteOf([kind], context);
   const version = await (beside.length === 0
-    ? storage.update(key, object, expected, kind.storage.ttlSeconds)
-    : storage.commit([{ key, object, expected }, ...beside]));
+    ? storage.update(key, object, expected, kind.storage.ttlSeconds, note)
+    : storage.commit([{ key, object, expected }, ...beside], [], [], note));
   if (version === undefined) {
     await allocator.release(allocated, dependencies, before);
     return undefined;

@@ -1,11 +1,19 @@
 /**
  * Limits the old versions that a user may read. Permissions in a namespace apply only from the
  * namespace's creation, because an earlier namespace with that name may have belonged to other
- * users. Reading the earlier namespace requires the same permission cluster-wide.
+ * users. Reading the earlier namespace requires the same permission cluster-wide. Lists and
+ * watches of Secrets reach back only to the grant of the permission.
  */
-import { type AccessAttributes, expiredError, type Resource, type User } from "@sagong/api";
+import {
+  type AccessAttributes,
+  expiredError,
+  type Resource,
+  SECRETS,
+  type User,
+} from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
+import { mayReadPastSecrets } from "../history/past-secrets.js";
 import type { ListSelection } from "./selection-predicate.js";
 
 export class VisibleVersions {
@@ -53,6 +61,14 @@ export class VisibleVersions {
         fieldSelector,
         labelSelector,
       };
+      if (group === "" && resource === SECRETS.resource) {
+        const { grantedAt = 0 } = await this.#authorizer.decide(reader, asked);
+        const access = { user: reader, namespace, name };
+        if (delivered < grantedAt && !(await mayReadPastSecrets(this.#authorizer, access)))
+          throw expiredError(
+            `too old resource version: ${delivered} is from before the user got access`,
+          );
+      }
       if (delivered >= (await this.firstVisibleVersion(reader, asked))) return;
       throw expiredError(
         `too old resource version: ${delivered} is from before the namespace was created`,

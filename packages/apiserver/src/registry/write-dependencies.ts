@@ -6,6 +6,7 @@ import {
   type ObjectKey,
   type Pause,
   runWithPauses,
+  SECRETS,
 } from "@sagong/api";
 import type { StatusCause } from "@sagong/api/gen/meta-v1";
 import type { KindDefinition } from "@sagong/api/kinds";
@@ -15,7 +16,7 @@ import type { AdmissionReader } from "../admission/admission.js";
 import type { AdmissionChain } from "../admission/admission-chain.js";
 import type { WriteContext } from "../admission/write-context.js";
 import { objectKey } from "../storage/key-path.js";
-import type { Storage, StorageEntry } from "../storage/storage.js";
+import type { Storage, StorageEntry, WriteNote } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
 import type { QuotaCharger } from "./quota-charges.js";
 import type { WriteQueues } from "./write-queues.js";
@@ -38,6 +39,15 @@ export interface WriteDependencies extends AdmissionReader {
   readonly cacheWrite: (kind: KindDefinition, stored: StorageEntry) => void;
   /** Records the author of a store version. */
   readonly recordAuthor: (kind: KindDefinition, version: number, context: WriteContext) => void;
+  /** The author and time to store with a write to these kinds, if they must survive a crash. */
+  readonly noteOf: (
+    kinds: readonly KindDefinition[],
+    context: WriteContext,
+  ) => WriteNote | undefined;
+  /** Replaces the placeholders of a Secret's past values. Without it, they are stored as they are. */
+  readonly restoreSecret?:
+    | ((secret: KubeObject, context: WriteContext) => Promise<KubeObject>)
+    | undefined;
   /** Returns a random RFC 9562 UUID. */
   readonly newUid: () => string;
 }
@@ -76,4 +86,13 @@ export function runSlowValidation(
 
 export function nowText({ clock }: Pick<WriteDependencies, "clock">): string {
   return timeText(clock.wallMs());
+}
+
+/** Undefined, without a wait, if the object is not a Secret. */
+export function restoreIfSecret(
+  { kind, context }: { readonly kind: KindDefinition; readonly context: WriteContext },
+  object: KubeObject,
+  { restoreSecret }: Pick<WriteDependencies, "restoreSecret">,
+): Promise<KubeObject> | undefined {
+  return kind.storage.folder === SECRETS.resource ? restoreSecret?.(object, context) : undefined;
 }

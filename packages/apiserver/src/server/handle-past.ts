@@ -1,6 +1,7 @@
 /**
  * Reads past states of objects. The user needs the same rights as for the present state, and can
- * read back to the creation of the namespace (registry/visible-versions.ts).
+ * read back to the creation of the namespace (registry/visible-versions.ts). Past values of Secrets
+ * need a right of their own (history/past-secrets.ts).
  */
 import {
   ApiError,
@@ -10,18 +11,20 @@ import {
   notFound,
   notServedError,
   runWithPauses,
+  SECRETS,
   type ServedDefinition,
 } from "@sagong/api";
 import { type KindDefinition, NAMESPACE, type Verb } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { formatTimeToSeconds } from "../history/moment.js";
 import type { HistoryReader } from "../history/past.js";
+import { createPastMask, mayReadPastSecrets } from "../history/past-secrets.js";
 import { PastStorage } from "../history/past-storage.js";
 import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
 import { CachedObject, withResourceVersion } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { Storage, StorageEntry } from "../storage/storage.js";
+import type { Storage, StorageEntry, StoredItem } from "../storage/storage.js";
 import { fromStored } from "../storage/stored-form.js";
 import { buildAttributes } from "./authorize.js";
 import { handleUsageRequest } from "./handle-usage.js";
@@ -138,7 +141,10 @@ async function sendPastObject(
     await checkKindExisted(kind, past, revision);
     throw notFound(kind, key.name);
   }
-  const object = new CachedObject(found);
+  const [shown = found] = await hideFromReader(call, past, [
+    { key: objectKey(kind, key), ...found },
+  ]);
+  const object = new CachedObject(shown);
   // Only pods have a log.
   if (access.type !== "part") return sendPastPodLog(call, key, fromStored(kind, object.object));
   if (info.subresource === undefined) return sendObject(call, object);
@@ -161,7 +167,9 @@ async function sendPastList(
   const { items: all } = await stored.list(resourcePrefix(kind, query.namespace));
   if (all.length === 0) await checkKindExisted(kind, past, revision);
   const selected = await runWithPauses(selectItems(all, matches), call.server.registry.pause);
-  const items = selected.items.map((one) => new CachedObject(one));
+  const items = (await hideFromReader(call, past, selected.items)).map(
+    (one) => new CachedObject(one),
+  );
   return sendList(call, items, { resourceVersion: String(revision) });
 }
 
@@ -181,7 +189,7 @@ async function sendChanges(call: ResourceCall, past: HistoryReader, since: numbe
   if (isWhole && !first && changes.length === 0) throw notFound(kind, key.name);
   const versions = [first, ...changes.map(({ after }) => after)];
   const all = versions.flatMap((stored) => (stored ? { key: path, ...stored } : []));
-  const source = { get: async () => undefined, list: async () => all };
+  const source = { get: async () => undefined, list: () => hideFromReader(call, past, all) };
   const { items } = await call.server.registry
     .versionedViewOf(kind, new PastStorage(source, 0))
     .list(path);
@@ -221,6 +229,21 @@ async function sendDeletions(
     },
   );
   await sendText(call.response, { code: 200, body: JSON.stringify({ deletions }), request });
+}
+
+/** Replaces the past values of Secrets, unless the user may read them. */
+async function hideFromReader(
+  { resource, server, user, info }: ResourceCall,
+  past: HistoryReader,
+  items: readonly StoredItem[],
+): Promise<readonly StoredItem[]> {
+  if (resource.storage.folder !== SECRETS.resource) return items;
+  const { namespace, name } = info;
+  if (await mayReadPastSecrets(server.registry.authorizer, { user, namespace, name })) return items;
+  const hidden: StoredItem[] = [];
+  for (const [key, versions] of Map.groupBy(items, (one) => one.key))
+    hidden.push(...versions.map(createPastMask((await past.readCurrent(key))?.object)));
+  return hidden;
 }
 
 /** The state stored at that time, converted to the current object version. */

@@ -38,6 +38,7 @@ import type {
   StorageWatch,
   StoredItem,
   StoredList,
+  WriteNote,
 } from "./storage.js";
 import { TransactionBatcher } from "./transaction-batcher.js";
 import type { WriteBatcher } from "./write-batcher.js";
@@ -127,18 +128,16 @@ export class KvStorage implements Storage {
   }
 
   async update(
-    key: string,
-    object: KubeObject,
-    expected: number,
-    ttlSeconds?: number,
+    ...[key, object, expected, ttlSeconds, note]: Parameters<Storage["update"]>
   ): Promise<number | undefined> {
-    if (ttlSeconds !== undefined) return this.commit([{ key, object, expected, ttlSeconds }]);
+    if (ttlSeconds !== undefined)
+      return this.commit([{ key, object, expected, ttlSeconds }], [], [], note);
     // A leader that stops waits for the release of its lease, which has no holder.
     if (key.startsWith(LEADER_LEASES) && (object as Lease).spec?.holderIdentity)
       await this.#shared.batcher?.gather();
     const put = putOp(key, this.#codec.encode(key, object), undefined);
     if (key.startsWith(NODE_LEASES)) await this.#shared.batcher?.waitForHeartbeats();
-    return this.#transact([{ key, expected }], [put]);
+    return this.#transact([{ key, expected }], [put], note);
   }
 
   async keepAlive(key: string): Promise<boolean> {
@@ -157,22 +156,23 @@ export class KvStorage implements Storage {
     return this.#shared.leases?.get(ttlSeconds, grant) ?? grant(ttlSeconds);
   }
 
-  async delete(key: string, expected: number): Promise<number | undefined> {
-    return this.#transact([{ key, expected }], [deleteOp(key)]);
+  async delete(key: string, expected: number, note?: WriteNote): Promise<number | undefined> {
+    return this.#transact([{ key, expected }], [deleteOp(key)], note);
   }
 
   async commit(
     changes: readonly StorageChange[],
     others: readonly StorageCondition[] = [],
     removed: readonly StorageCondition[] = [],
+    note?: WriteNote,
   ): Promise<number | undefined> {
     try {
-      return await this.#commit(changes, others, removed);
+      return await this.#commit(changes, others, removed, note);
     } catch (error) {
       // A shared lease is gone if the store was restored from an earlier backup.
       if (!isEtcdError(error, "leaseNotFound")) throw error;
       this.#shared.leases?.clear();
-      return this.#commit(changes, others, removed);
+      return this.#commit(changes, others, removed, note);
     }
   }
 
@@ -180,15 +180,16 @@ export class KvStorage implements Storage {
     changes: readonly StorageChange[],
     others: readonly StorageCondition[],
     removed: readonly StorageCondition[],
+    note: WriteNote | undefined,
   ): Promise<number | undefined> {
     const conditions = [...changes, ...others, ...removed];
     const [change] = changes;
-    if (change?.batchKey !== undefined && changes.length === 1 && removed.length === 0)
+    if (change?.batchKey !== undefined && changes.length === 1 && removed.length === 0 && !note)
       return this.#createBatched(change, conditions);
     const ops: RequestOp[] = removed.map(({ key }) => deleteOp(key));
     for (const one of changes)
       ops.push(putOp(one.key, this.#encode(one), await this.#leaseOf(one)));
-    return this.#transact(conditions, ops);
+    return this.#transact(conditions, ops, note);
   }
 
   async #createBatched(
@@ -252,7 +253,9 @@ export class KvStorage implements Storage {
   #transact(
     conditions: readonly StorageCondition[],
     success: RequestOp[],
+    note?: WriteNote,
   ): Promise<number | undefined> {
+    if (note) success.push(putOp(note.key, note.value, 0n));
     const compare = conditions.map(modRevisionEquals);
     return this.#write(() => this.#client.txn({ compare, success }));
   }

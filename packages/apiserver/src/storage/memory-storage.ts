@@ -6,7 +6,6 @@ import type {
   ListRequest,
   Storage,
   StorageBatch,
-  StorageChange,
   StorageCondition,
   StorageEntry,
   StorageEvent,
@@ -71,10 +70,9 @@ export class MemoryStorage implements Storage {
     return this.#remove(key, ++this.#version);
   }
 
+  /** Drops the write's note, because this storage has no history. */
   async commit(
-    changes: readonly StorageChange[],
-    others: readonly StorageCondition[] = [],
-    removed: readonly StorageCondition[] = [],
+    ...[changes, others = [], removed = []]: Parameters<Storage["commit"]>
   ): Promise<number | undefined> {
     const isExpected = ({ key, expected }: StorageCondition): boolean =>
       (this.#objects.get(key)?.version ?? 0) === expected;

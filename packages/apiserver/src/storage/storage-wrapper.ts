@@ -27,8 +27,8 @@ export abstract class StorageWrapper implements Storage {
     return this.storage.commit(...args);
   }
 
-  delete(key: string, expected: number): Promise<number | undefined> {
-    return this.storage.delete(key, expected);
+  delete(...args: Parameters<Storage["delete"]>): Promise<number | undefined> {
+    return this.storage.delete(...args);
   }
 
   currentVersion(): Promise<number> {

@@ -78,6 +78,12 @@ export interface StorageChange extends StorageCondition {
   readonly batchKey?: string | undefined;
 }
 
+/** A value that is stored in the same transaction as a write, such as its author. */
+export interface WriteNote {
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
 /** Storage of objects. All rejections are `ApiError`s. Keys are paths below the registry's root. */
 export interface Storage {
   get(key: string): Promise<StorageEntry | undefined>;
@@ -93,6 +99,7 @@ export interface Storage {
     object: KubeObject,
     expected: number,
     ttlSeconds?: number,
+    note?: WriteNote,
   ): Promise<number | undefined>;
   /**
    * Restarts the TTL of an object without a write. Objects that share its lease are renewed, too.
@@ -100,7 +107,7 @@ export interface Storage {
    */
   keepAlive?(key: string): Promise<boolean>;
   /** Resolves with the new version; undefined if the stored version is not `expected`. */
-  delete(key: string, expected: number): Promise<number | undefined>;
+  delete(key: string, expected: number, note?: WriteNote): Promise<number | undefined>;
   /**
    * Applies all changes at one version, or none. Resolves with undefined if any key does not have
    * its expected version. Keys in `others` are only checked. Keys in `removed` are deleted.
@@ -109,6 +116,7 @@ export interface Storage {
     changes: readonly StorageChange[],
     others?: readonly StorageCondition[],
     removed?: readonly StorageCondition[],
+    note?: WriteNote,
   ): Promise<number | undefined>;
   /** The latest version of the whole store, confirmed by a majority after this call. */
   currentVersion(): Promise<number>;

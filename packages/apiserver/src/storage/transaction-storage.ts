@@ -15,6 +15,7 @@ import type {
   StorageWatch,
   StoredItem,
   StoredList,
+  WriteNote,
 } from "./storage.js";
 
 /** Later than every version of the store. */
@@ -60,7 +61,7 @@ export class TransactionStorage implements Storage {
    * Stores the changes, and resolves with their version. Undefined if an object that was read has
    * changed since.
    */
-  async finish(): Promise<number | undefined> {
+  async finish(note?: WriteNote): Promise<number | undefined> {
     const changes: StorageChange[] = [];
     const removed: StorageCondition[] = [];
     const others: StorageCondition[] = [];
@@ -73,7 +74,7 @@ export class TransactionStorage implements Storage {
       else others.push({ key, expected });
     }
     if (!this.hasChanges) return this.#storage.currentVersion();
-    return this.#storage.commit(changes, others, removed);
+    return this.#storage.commit(changes, others, removed, note);
   }
 
   async get(key: string): Promise<StorageEntry | undefined> {

@@ -8,8 +8,6 @@ import type {
   ListRequest,
   Storage,
   StorageBatch,
-  StorageChange,
-  StorageCondition,
   StorageWatch,
   StorageEntry,
   StoredList,
@@ -44,21 +42,20 @@ export class VersionedStorage extends StorageWrapper {
   }
 
   override async update(
-    ...[key, object, expected, ttl]: Parameters<Storage["update"]>
+    ...[key, object, ...rest]: Parameters<Storage["update"]>
   ): Promise<number | undefined> {
-    return this.storage.update(key, await this.#versions.write(object), expected, ttl);
+    return this.storage.update(key, await this.#versions.write(object), ...rest);
   }
 
   override async commit(
-    changes: readonly StorageChange[],
-    ...conditions: (readonly StorageCondition[] | undefined)[]
+    ...[changes, ...rest]: Parameters<Storage["commit"]>
   ): Promise<number | undefined> {
     const written = changes.map(async (change) =>
       change.key.startsWith(this.#prefix)
         ? { ...change, object: await this.#versions.write(change.object) }
         : change,
     );
-    return this.storage.commit(await Promise.all(written), ...conditions);
+    return this.storage.commit(await Promise.all(written), ...rest);
   }
 
   protected override async *read(watch: StorageWatch): AsyncGenerator<StorageBatch> {

@@ -9,8 +9,9 @@ const SHOP = "/api/v1/namespaces/shop";
 const CONTROLLER = "system:serviceaccount:kube-system:replicaset-controller";
 let plane: ControlPlane;
 
+/** The second server reads. It never gets the notes in the memory of the first, as after a kill. */
 function send(request: SentRequest): Promise<Answer> {
-  const [server] = plane.servers;
+  const server = plane.servers[(request.method ?? "GET") === "GET" ? 1 : 0];
   if (!server) throw new Error("no server is running");
   return server.http.send(request);
 }
@@ -57,7 +58,7 @@ const ALL = [
 
 describe.each(["the store", "the record"])("changes in %s", (source) => {
   beforeAll(async () => {
-    if (source === "the record") await plane.servers[0]?.history.record?.(0);
+    if (source === "the record") await plane.servers[1]?.history.record?.(0);
   });
 
   it("are listed without statuses and without the writes of controllers", async () => {

@@ -119,11 +119,18 @@ async function undoObject(
     await undo(session, plan, { dryRun: dryRun === "server" });
   }
   say(`${about} ${styleOf(io).good(outcome)}${dryRunSuffix(dryRun)}\n`);
-  const contents = await restoreContents(session, plan, { dryRun: dryRun !== "none", say });
+  const { contents, unread } = await restoreContents(session, plan, {
+    dryRun: dryRun !== "none",
+    say,
+  });
   const isApplied = outcome !== "unchanged" && dryRun === "none";
   if (isApplied) await warnOfOldValues(session, plan);
   const report = { about, namespace: key.namespace, outcome, changes, notes, contents, isApplied };
   io.out(reportText(flags.output, report, () => ""));
+  if (unread.length > 0)
+    throw new CommandError(
+      `not everything is undone: ${unread.join(", ")} cannot be read as they were`,
+    );
   const faults = contents.filter(({ fault }) => fault !== undefined).length;
   if (faults === 0) return;
   throw new CommandError(
@@ -163,9 +170,9 @@ async function restoreContents(
   session: Session,
   plan: UndoPlan,
   { dryRun, say }: { readonly dryRun: boolean; readonly say: (text: string) => void },
-): Promise<readonly RestoredContent[]> {
+): Promise<{ readonly contents: readonly RestoredContent[]; readonly unread: readonly string[] }> {
   const { io } = session;
-  const { objects, notes } = await undoContents(session, plan, { dryRun });
+  const { objects, notes, unread = [] } = await undoContents(session, plan, { dryRun });
   const contents: RestoredContent[] = [];
   for await (const { resource, object, notes: own, fault } of objects) {
     const about = formatObjectName(resource, object.metadata.name ?? "");
@@ -175,7 +182,7 @@ async function restoreContents(
     for (const note of own) say(`  ${note}\n`);
   }
   for (const note of notes) say(`${note}\n`);
-  return contents;
+  return { contents, unread };
 }
 
 function planText({ undone, isNew, changes, notes }: UndoPlan, { strong, warn }: Style): string {

@@ -10,8 +10,6 @@ import {
   MemoryStorage,
   type Storage,
   type StorageBatch,
-  type StorageChange,
-  type StorageCondition,
   type StorageEntry,
   type StorageWatch,
   type StoredList,
@@ -57,9 +55,7 @@ export class SimulatedStore {
   }
 
   async commit(
-    changes: readonly StorageChange[],
-    others?: readonly StorageCondition[],
-    removed: readonly StorageCondition[] = [],
+    ...[changes, others, removed = []]: Parameters<Storage["commit"]>
   ): Promise<number | undefined> {
     const version = await this.memory.commit(changes, others, removed);
     for (const { key, object } of changes) this.#recordChange(key, object, version);

@@ -80,8 +80,16 @@ export class RbacPolicy implements Authorizer {
       for (const binding of this.#bindingsOf(user, namespace)) {
         const role = this.#roleOf(binding);
         if (!role) missing.add(missingRoleText(binding));
-        else if (role.rules?.some((rule) => ruleAllows(rule, attributes)))
-          return { verdict: "allow", reason: `RBAC: allowed by ${bindingText(binding, user)}` };
+        else if (role.rules?.some((rule) => ruleAllows(rule, attributes))) {
+          const reason = `RBAC: allowed by ${bindingText(binding, user)}`;
+          const grantedAt = Math.max(
+            Number(binding.metadata.resourceVersion),
+            Number(role.metadata.resourceVersion),
+          );
+          return grantedAt > 0
+            ? { verdict: "allow", reason, grantedAt }
+            : { verdict: "allow", reason };
+        }
       }
     }
     return { verdict: "none", reason: missing.size === 0 ? "" : `RBAC: ${listText(missing)}` };

@@ -16,6 +16,7 @@ import { readStaticManifests } from "../../admission/read-static-manifests.js";
 import { DEFAULT_AUTHORIZERS } from "../../authorizers/authorizer-settings.js";
 import { openAuthorizers } from "../../authorizers/open-authorizers.js";
 import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
+import { restorePastValues } from "../../history/past-secrets.js";
 import { Registry } from "../../registry/registry.js";
 import { objectKey } from "../../storage/key-path.js";
 import { findSilentMembers, findWriteRefusal } from "../../storage/store-problem.js";
@@ -53,7 +54,7 @@ export async function openRegistry(
   opened.add(() => webhooks.close());
   const access = await openAccessControl(options, dependencies);
   const manifests = await readStaticManifests(options.admission ?? {}, schema, logger);
-  const registry = new Registry({
+  const registry: Registry = new Registry({
     requestTimeoutMs: options.requestTimeoutMs,
     admission: createAdmission(options.admission ?? {}, { webhooks, logger, manifests }),
     schema,
@@ -65,6 +66,15 @@ export async function openRegistry(
     pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
     recordAuthor: (...write) => history.recordAuthor(...write),
+    noteOf: (...write) => history.noteOf(...write),
+    restoreSecret: (secret, context) => {
+      const { authorizer, visibleVersions } = registry;
+      return restorePastValues(secret, context, {
+        past: history.past,
+        authorizer,
+        visibleVersions,
+      });
+    },
     namespaceCreatedAt: (name) => history.past.findCreateRevision(objectKey(NAMESPACE, { name })),
     storeProblem: async () =>
       (await findWriteRefusal(store)) ?? findSilentMembers(store, dependencies.connectToMember),

@@ -35,7 +35,10 @@ export async function undoIncident(
   let outcome: Outcome | undefined;
   let revision: number | undefined;
   try {
-    if (plan.steps.length === 0) return say(nothingText(plan, { by, namespace }));
+    if (plan.steps.length === 0) {
+      if (plan.isPartial) throw partialError(plan);
+      return say(nothingText(plan, { by, namespace }));
+    }
     // The server checks every step before the user is asked.
     if (dryRun !== "client" || plan.isRefused) await undoSince(calls, plan, { dryRun: true });
     outcome = await predict(session, plan, say);
@@ -43,6 +46,7 @@ export async function undoIncident(
     if (!flags.yes) await requireConsent(session, plan, output === undefined);
     revision = await undoSince(calls, plan);
     say(doneText(session, plan, { revision, namespace }));
+    if (plan.isPartial) throw partialError(plan);
   } finally {
     const steps = plan.steps.map(
       ({ object: _new, current: _old, resource: _type, ...step }) => step,
@@ -50,6 +54,14 @@ export async function undoIncident(
     const report = { ...plan, steps, outcome, isApplied: revision !== undefined, revision };
     io.out(reportText(output, report, () => ""));
   }
+}
+
+function partialError({ spared }: UndoSincePlan): CommandError {
+  const cure =
+    spared.length > 0
+      ? "add --delete-data, or name the kept objects with --except"
+      : "see the notes of the plan";
+  return new CommandError(`not everything is undone: ${cure}`);
 }
 
 /** Prints the effect on pods. Undefined if the user may not read enough to predict it. */
@@ -98,11 +110,11 @@ function nothingText(
 
 function doneText(
   { io }: Session,
-  { steps }: UndoSincePlan,
+  { steps, isPartial }: UndoSincePlan,
   { revision, namespace }: { readonly revision: number; readonly namespace: string | undefined },
 ): string {
-  const { good, command } = styleOf(io);
+  const { good, warn, command } = styleOf(io);
   const place = namespace === undefined ? "-A" : `-n ${namespace}`;
   const again = command(`sagong undo --since ${revision - 1} ${place}`);
-  return `\n${good("Undone")}: ${formatCount(steps.length, "object")} changed at revision ${revision}.\nTo take this back: ${again}\n`;
+  return `\n${isPartial ? warn("Partly undone") : good("Undone")}: ${formatCount(steps.length, "object")} changed at revision ${revision}.\nTo take this back: ${again}\n`;
 }

@@ -26,6 +26,8 @@ export interface DeletedContents {
   readonly objects: readonly FormerObject[];
   /** Sentences for the user about objects that are not restored. */
   readonly notes: readonly string[];
+  /** The resources that cannot be read, so that their objects are missing. */
+  readonly unread: readonly string[];
 }
 
 /**
@@ -45,6 +47,7 @@ export async function listDeletedContents(
 ): Promise<DeletedContents> {
   const found: FormerObject[] = [];
   const notes: string[] = [];
+  const unread: string[] = [];
   for (const resource of resources) {
     if (MOMENTARY.has(resource.resource)) continue;
     try {
@@ -53,6 +56,7 @@ export async function listDeletedContents(
     } catch (error) {
       if (!isApiError(error)) throw error;
       if (isApiError(error, "NotFound")) continue; // The kind did not exist yet.
+      unread.push(resource.resource);
       notes.push(`${resource.resource} cannot be read as they were: ${errorText(error)}`);
     }
     if (found.length > MAX_OBJECTS) {
@@ -66,6 +70,7 @@ export async function listDeletedContents(
   return {
     objects: sortForCreation(wanted.filter((one) => !ended.includes(one))),
     notes: [...notes, ...ended.map(endedNote)],
+    unread,
   };
 }
 

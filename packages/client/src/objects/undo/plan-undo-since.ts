@@ -42,9 +42,11 @@ export async function planUndoSince(
   const conflicts: UndoRemark[] = [];
   const spared: UndoRemark[] = [];
   const notes = [...incident.notes, ...left];
+  let isPartial = incident.unread.length > 0;
   for (const target of targets) {
     const { about, namespace } = target;
     const planned = await planTarget(target, present);
+    isPartial ||= planned.isMissed ?? false;
     notes.push(...[...target.notes, ...planned.notes].map((note) => `${about}: ${note}`));
     for (const step of planned.steps) {
       const loss = await data.find(step);
@@ -68,13 +70,14 @@ export async function planUndoSince(
     conflicts,
     isRefused: conflicts.length > 0 && !options.force,
     spared,
+    isPartial: isPartial || spared.length > 0,
     notes: [...new Set(notes)],
   };
 }
 
 async function findTargets(
   { calls, resources }: ObjectSession,
-  { undone, others }: Incident,
+  { undone, others, unknown }: Incident,
   except: readonly string[],
 ): Promise<{ readonly targets: readonly Target[]; readonly notes: readonly string[] }> {
   const excepted = except.map((text) => {
@@ -83,7 +86,7 @@ async function findTargets(
     throw new ObjectError(`"${text}" is no object to leave out: expected TYPE/NAME`);
   });
   const changed = new Set(
-    undone.flatMap(({ resource, namespace, name }) => [
+    [...undone, ...unknown].flatMap(({ resource, namespace, name }) => [
       formatObjectName(resource, name),
       `namespace/${namespace}`,
     ]),
@@ -91,12 +94,25 @@ async function findTargets(
   const notes = excepted
     .filter((about) => !changed.has(about))
     .map((about) => `${about} is left out, but has no changes to undo: check its name`);
+  const isExcepted = ({ resource, namespace, name }: RecentChange): boolean =>
+    [formatObjectName(resource, name), `namespace/${namespace}`].some((one) =>
+      excepted.includes(one),
+    );
+  const missed = unknown.find((change) => !isExcepted(change));
+  if (missed) {
+    const about = formatObjectName(missed.resource, missed.name);
+    throw new ObjectError(
+      `nothing was changed: the author of revision ${missed.revision} of ${about} is not known: add --except ${about}, and check that object with "sagong history ${about}"`,
+    );
+  }
   const ofOthers = Map.groupBy(others, idOf);
   const targets: Target[] = [];
-  for (const [id, own] of Map.groupBy(undone, idOf)) {
+  for (const [id, own] of Map.groupBy(
+    undone.filter((change) => !isExcepted(change)),
+    idOf,
+  )) {
     const { resource, namespace, name } = assertDefined(own[0], "a group has a change");
     const about = formatObjectName(resource, name);
-    if (excepted.includes(about) || excepted.includes(`namespace/${namespace}`)) continue;
     const found = await ifFound(calls.get(resource, { namespace, name }));
     const now = found?.metadata.deletionTimestamp === undefined ? found : undefined;
     const reverted = revertChanges({ now, undone: own, others: ofOthers.get(id) ?? [] });
@@ -125,6 +141,8 @@ interface PlannedTarget {
   readonly steps: readonly UndoStep[];
   /** Differences that remain. */
   readonly notes: readonly string[];
+  /** Whether the object should come back, and cannot. */
+  readonly isMissed?: boolean;
 }
 
 async function planTarget(target: Target, present: CurrentObjects): Promise<PlannedTarget> {
@@ -148,7 +166,11 @@ async function planTarget(target: Target, present: CurrentObjects): Promise<Plan
 async function planCreation(step: UndoStep, present: CurrentObjects): Promise<PlannedTarget> {
   const { resource, namespace } = step;
   if (namespace !== undefined && !(await present.hasNamespace(namespace)))
-    return { steps: [], notes: [`cannot come back, because its namespace ${namespace} is gone`] };
+    return {
+      steps: [],
+      notes: [`cannot come back, because its namespace ${namespace} is gone`],
+      isMissed: true,
+    };
   const { object, notes, releasedVolume } = await restoreObject(resource, step.object, present);
   const steps: UndoStep[] = [{ ...step, object, notes: [...step.notes, ...notes] }];
   if (!releasedVolume) return { steps, notes: [] };

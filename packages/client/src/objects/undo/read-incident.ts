@@ -1,8 +1,9 @@
 /** Reads the changes since a time, and divides them into those to undo and those of other users. */
-import { isSecret, keyOf, type KubeObject, qualifiedResource } from "@sagong/api";
-import { formatCount, pushAll, sleep } from "@sagong/base";
+import { isSecret, keyOf, keyText, qualifiedResource } from "@sagong/api";
+import { pushAll } from "@sagong/base";
 import { ObjectError } from "../object-error.js";
-import type { RecentChange, RecentChanges } from "../object-history-types.js";
+import type { ObjectHistory, RecentChange } from "../object-history-types.js";
+import { historyOf } from "../object-history.js";
 import type { ObjectSession } from "../object-session.js";
 import { openPastSession } from "../past-session.js";
 import { readRecentChanges } from "../read-recent-changes.js";
@@ -19,7 +20,11 @@ export interface Incident {
    */
   readonly undone: readonly RecentChange[];
   readonly others: readonly RecentChange[];
+  /** The changes among `others` that may belong to the incident, because they have no author. */
+  readonly unknown: readonly RecentChange[];
   readonly notes: readonly string[];
+  /** The kinds of deleted objects that cannot be read as they were. */
+  readonly unread: readonly string[];
 }
 
 export interface IncidentOptions extends UndoSinceOptions {
@@ -30,11 +35,8 @@ export interface IncidentOptions extends UndoSinceOptions {
 }
 
 const MAX_CHANGES = 5_000;
-/** An API server learns the authors of another one's writes within 15 seconds. */
-const AUTHORS_WAIT_MS = 17_000;
-const AUTHORS_POLL_MS = 1_000;
 
-/** Rejects with `ObjectError` if there are too many changes. */
+/** Rejects with `ObjectError` if there are too many changes, or if some are not known. */
 export async function readIncident(
   session: ObjectSession,
   options: IncidentOptions,
@@ -42,7 +44,13 @@ export async function readIncident(
   // An empty text would select everything.
   if (!options.since || options.by === "" || options.namespace === "")
     throw new ObjectError("the time, the user and the namespace of an undo must not be empty");
-  const { changes, hasMore, gap } = await readWithAuthors(session, options);
+  const { since, namespace } = options;
+  const query = { since, namespace, limit: MAX_CHANGES, bookkeeping: true };
+  const { changes, hasMore, gap } = await readRecentChanges(session.calls, query);
+  if (gap !== undefined)
+    throw new ObjectError(
+      `nothing was changed: earlier changes are not known, because ${gap}: choose a later time`,
+    );
   if (hasMore) {
     throw new ObjectError(
       `nothing was changed: there are too many changes since then (an undo reads at most ${MAX_CHANGES}): choose a later time, or one namespace`,
@@ -56,65 +64,57 @@ export async function readIncident(
   const others = changes.filter(
     (one) => !isUndone(one) && !options.ignoredRevisions?.includes(one.revision),
   );
-  const unknown = others.filter(({ user }) => user === undefined).length;
-  const notes = [
-    ...(gap === undefined ? [] : [`earlier changes are not known: ${gap}`]),
-    ...(unknown > 0 ? [`not undone: ${formatCount(unknown, "change")} of unknown authors`] : []),
-  ];
+  const unknown =
+    options.revision === undefined ? others.filter(({ user }) => user === undefined) : [];
+  const notes: string[] = [];
+  const unread: string[] = [];
+  const histories = new Map<string, ObjectHistory>();
   const undone: RecentChange[] = [];
   for (const change of own) {
     const contents = await readDeletedContents(session, change);
-    undone.push(await withSecretValues(session, change));
+    undone.push(await withSecretValues(session, change, histories));
     pushAll(undone, contents.undone);
     notes.push(...contents.notes);
+    unread.push(...contents.unread);
   }
-  return { count: own.length, undone, others, notes };
+  return { count: own.length, undone, others, unknown, notes, unread };
 }
 
-/** Waits for the authors of the changes that are unknown at first. */
-async function readWithAuthors(
-  { calls, clock }: ObjectSession,
-  { since, namespace }: UndoSinceOptions,
-): Promise<RecentChanges> {
-  const read = (from: string): Promise<RecentChanges> =>
-    readRecentChanges(calls, { since: from, namespace, limit: MAX_CHANGES, bookkeeping: true });
-  const first = await read(since);
-  const awaited = first.changes.findLast(({ user }) => user === undefined);
-  if (!awaited || first.hasMore) return first;
-  const known = first.changes.filter(({ revision }) => revision < awaited.revision);
-  const latest = first.changes[0]?.revision ?? 0;
-  for (const untilMs = clock.monotonicMs() + AUTHORS_WAIT_MS; ;) {
-    await sleep(clock, AUTHORS_POLL_MS);
-    const { changes, hasMore } = await read(String(awaited.revision - 1));
-    const isKnown = changes.every(({ user, revision }) => user !== undefined || revision > latest);
-    if (isKnown || clock.monotonicMs() > untilMs)
-      return { changes: [...changes, ...known], hasMore, gap: first.gap };
-  }
-}
-
+/**
+ * Reads the versions of a Secret from its own history, where equal values get equal placeholders.
+ * `histories` keeps what was read, by object.
+ */
 async function withSecretValues(
   { calls }: ObjectSession,
   change: RecentChange,
+  histories: Map<string, ObjectHistory>,
 ): Promise<RecentChange> {
-  const { resource, before, object, revision } = change;
+  const { resource, namespace, name, before, object, revision } = change;
   if (!isSecret(before ?? object)) return change;
-  const read = (hidden: KubeObject, at: number): Promise<KubeObject> =>
-    calls.withPathPrefix(`/sagong/at/${at}`).get(resource, keyOf(hidden));
-  return {
-    ...change,
-    ...(before && { before: await read(before, revision - 1) }),
-    ...(object && { object: await read(object, revision) }),
-  };
+  const key = { namespace, name };
+  const history =
+    histories.get(keyText(key)) ?? (await historyOf(calls, resource, key, { limit: MAX_CHANGES }));
+  histories.set(keyText(key), history);
+  const at = history.changes.findIndex((one) => one.revision === revision);
+  if (at < 0)
+    throw new ObjectError(
+      `nothing was changed: the history of secret/${name} lacks revision ${revision}: choose a later time`,
+    );
+  const [was, is] = [
+    at === 0 ? history.first : history.changes[at - 1]?.object,
+    history.changes[at]?.object,
+  ];
+  return { ...change, ...(before && was && { before: was }), ...(object && is && { object: is }) };
 }
 
 async function readDeletedContents(
   session: ObjectSession,
   change: RecentChange,
-): Promise<Pick<Incident, "undone" | "notes">> {
+): Promise<Pick<Incident, "undone" | "notes" | "unread">> {
   const { resource, before, what, name, revision } = change;
   const inside =
     what === "deleted" && before ? containedResources(session, { resource, object: before }) : [];
-  if (inside.length === 0) return { undone: [], notes: [] };
+  if (inside.length === 0) return { undone: [], notes: [], unread: [] };
   const isNamespace = qualifiedResource(resource) === "namespaces";
   const isServed = inside.every(({ group, version, kind }) =>
     session.resources.byKind(`${group}/${version}`, kind),
@@ -125,7 +125,7 @@ async function readDeletedContents(
     );
   }
   const past = await openPastSession(session, String(revision - 1));
-  const { objects, notes } = await listDeletedContents(
+  const { objects, notes, unread } = await listDeletedContents(
     past,
     inside,
     isNamespace ? name : undefined,
@@ -136,5 +136,5 @@ async function readDeletedContents(
     resource: type,
     before: object,
   }));
-  return { undone, notes };
+  return { undone, notes, unread };
 }

@@ -33,6 +33,8 @@ export interface ContentsUndoPlan {
   readonly objects: AsyncIterable<RestoredItem>;
   /** Sentences for the user about objects that are omitted. */
   readonly notes: readonly string[];
+  /** The resources that cannot be read, so that their objects are missing. Default: none. */
+  readonly unread?: readonly string[];
 }
 
 const DEFINITION_TIMEOUT_MS = 10_000;
@@ -57,8 +59,8 @@ export async function undoContents(
   }
   const past = await openPastSession(session, String(contentsAt));
   const namespace = isNamespace ? object.metadata.name : undefined;
-  const { objects, notes } = await listDeletedContents(past, resources, namespace);
-  return { objects: recreateObjects(session, objects, dryRun), notes };
+  const { objects, ...omitted } = await listDeletedContents(past, resources, namespace);
+  return { objects: recreateObjects(session, objects, dryRun), ...omitted };
 }
 
 async function* emptyGenerator(): AsyncGenerator<never> {}

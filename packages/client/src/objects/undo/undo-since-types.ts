@@ -57,6 +57,8 @@ export interface UndoSincePlan {
   readonly isRefused: boolean;
   /** Objects that stay as they are, because their undo could destroy data. */
   readonly spared: readonly UndoRemark[];
+  /** Whether objects stay changed that `except` does not name: spared ones, or deleted ones that cannot come back. */
+  readonly isPartial: boolean;
   /** Sentences about everything else that is not undone. */
   readonly notes: readonly string[];
 }

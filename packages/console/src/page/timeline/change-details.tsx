@@ -33,7 +33,7 @@ export function ChangeDetails(props: ChangeDetailsProps): JSX.Element {
       {rollout && <p class="dim">{rolloutText(rollout, atMs)}</p>}
       {hasHistory.value && (
         <UndoButton place={place} revision={revision} onUndo={onUndo}>
-          {onUndoSince && (
+          {onUndoSince && Number.isFinite(atMs) && (
             <Button isSmall icon={Undo2} onClick={() => onUndoSince({ sinceMs: atMs, by: user })}>
               Undo everything from here…
             </Button>

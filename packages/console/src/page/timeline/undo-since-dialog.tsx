@@ -81,7 +81,10 @@ export function UndoSinceDialog(props: UndoSinceDialogProps): JSX.Element {
   return (
     <Dialog title={title} isWide onClose={onClose} actions={actions}>
       {isDone ? (
-        <EmptyState icon={CircleCheck} title={`Undone: ${count} changed`}>
+        <EmptyState
+          icon={CircleCheck}
+          title={`${plan?.isPartial ? "Partly undone" : "Undone"}: ${count} changed`}
+        >
           The undo is one change in the timeline. You can take it back in the same way.
         </EmptyState>
       ) : (

@@ -12,6 +12,7 @@ export interface TimeProps {
 
 /** The tooltip has the full date and time. */
 export function Time({ atMs, form = "ago" }: TimeProps): JSX.Element {
+  if (!Number.isFinite(atMs)) return <time>{clockText(atMs)}</time>;
   return (
     <time title={`${dateText(atMs)} ${timeOfDayText(atMs)}`}>
       {form === "clock" ? clockText(atMs) : ageText(nowMs.value - atMs, form)}
@@ -21,6 +22,7 @@ export function Time({ atMs, form = "ago" }: TimeProps): JSX.Element {
 
 /** `14:03:22` for today, otherwise `2026-03-01 14:03:22`. */
 export function clockText(atMs: number): string {
+  if (!Number.isFinite(atMs)) return "an unknown time"; // JSON turns NaN into null, which is 1970.
   const date = dateText(atMs);
   return date === dateText(tick.peek()) ? timeOfDayText(atMs) : `${date} ${timeOfDayText(atMs)}`;
 }
