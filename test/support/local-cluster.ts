@@ -170,11 +170,15 @@ export class LocalCluster {
 
   /** Process id of a component, found by its command line. */
   pidOf(part: string): number {
+    // A process that hides a credential has spaces between its arguments.
+    const withSpaces = (text: string): string => text.replaceAll("\0", " ");
     const pids = listProcesses().filter(
       ({ command }) =>
         command.includes(this.dataDir) &&
         // A component may share a process with another one. Its name then follows a plus sign.
-        ["sagong.mjs", "+"].some((before) => command.includes(`${before}\0${part}`)),
+        ["sagong.mjs", "+"].some((before) =>
+          withSpaces(command).includes(withSpaces(`${before} ${part}`)),
+        ),
     );
     const [found] = pids;
     if (!found || pids.length !== 1) {
