@@ -132,6 +132,26 @@ describe.skipIf(!hasTools)("sagong start", () => {
     await waitForGreeting("hello");
   });
 
+  it("reports a stopped member as an incident, until it answers again", async () => {
+    const incident = /member store-\d does not answer: 2 of 3 members work/;
+    const pid = cluster.memberPid(((await leaderIndex()) + 1) % 3);
+    process.kill(pid, "SIGSTOP");
+    try {
+      for (const command of ["status", "why"]) {
+        await retryUntil(`${command} names the member`, BUSY_MS, async () => {
+          const report = await cluster.sagong([command, "--exit-code"]);
+          expect(report).toMatchObject({ code: 3, stdout: expect.stringMatching(incident) });
+        });
+      }
+    } finally {
+      process.kill(pid, "SIGCONT");
+    }
+    await retryUntil("the incident ends", BUSY_MS, async () => {
+      const report = await cluster.sagong(["status"]);
+      expect(report).toMatchObject({ code: 0, stdout: expect.not.stringContaining("etcd-0") });
+    });
+  });
+
   it("keeps accepting writes when the leader is killed, and the member catches up", async () => {
     const leader = await leaderIndex();
     process.kill(cluster.memberPid(leader), "SIGKILL");

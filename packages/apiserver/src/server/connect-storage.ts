@@ -37,8 +37,11 @@ export function connectStorage(
   );
   const scheme = tls ? "https://" : "http://";
   const connectToMember: ConnectToMember = (clientUrls) => {
-    // Members in this process cannot stop alone.
-    const endpoints = channels ? [] : clientUrls.filter((url) => url.startsWith(scheme));
+    if (channels) return undefined; // Members in this process cannot stop alone.
+    // A member may advertise plain HTTP, and serve TLS at the same port.
+    const hosts = clientUrls.map((url) => URL.parse(url)?.host);
+    const known = storeEndpoints.filter((url) => hosts.includes(URL.parse(url)?.host ?? url));
+    const endpoints = known.length > 0 ? known : clientUrls.filter((url) => url.startsWith(scheme));
     return endpoints.length > 0 ? createEtcdClient({ ...access, endpoints }, { clock }) : undefined;
   };
   const schema = new ServerSchema(loadSchema());
