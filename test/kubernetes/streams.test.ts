@@ -362,7 +362,8 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     env: Readonly<Record<string, string>>,
     [program, ...first]: readonly string[] = [findTool("kubectl") ?? ""],
   ): Promise<Forward> {
-    const args = ["port-forward", "--address=127.0.0.1", ...words];
+    // Without the flag, Sagong checks the user of each connection.
+    const args = ["port-forward", ...(first.length > 0 ? [] : ["--address=127.0.0.1"]), ...words];
     const child = spawn(program ?? "", [...first, ...args], {
       env: { ...process.env, KUBECONFIG: cluster.kubeconfig, ...env },
     });
