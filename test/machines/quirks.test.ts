@@ -64,6 +64,21 @@ describe.skipIf(!hasMachines() || !findTool("wg"))("other people's machines", ()
     expect(await user.runOrThrow(start)).toContain("The cluster runs in the background");
   });
 
+  it("keep another account from the store of a cluster without root", async () => {
+    const site = await openMachine();
+    const user = await addUser(site);
+    const sagong = `"${process.execPath}" "${user.program}"`;
+    onTestFinished(async () => void (await user.runOrThrow(`${sagong} stop`)));
+    await user.runOrThrow(`${sagong} start --detach --members=1 --nodes=0 --network=pods`);
+    await user.runOrThrow(`${sagong} kv put a private`);
+    const read = `curl -sS --noproxy '*' http://127.0.0.1:2379/v3/kv/range -d '{"key":"YQ=="}'`;
+    const asOther = (line: string): Promise<string> =>
+      site.runOrThrow(`setpriv --reuid=54322 --regid=54322 --clear-groups ${line}`);
+    expect(await user.runOrThrow(read)).toContain(btoa("private"));
+    expect(await asOther(read)).toContain("only from the user who runs the cluster");
+    expect(await asOther("curl -sS --noproxy '*' http://127.0.0.1:2379/health")).toContain("true");
+  });
+
   it("show a crashing component at once, and end the start in the background", async () => {
     const machine = await openMachine();
     const crash = 'if (process.argv[2] === "store") throw new Error("the disk is haunted");';
