@@ -159,6 +159,7 @@ const OWN_JSON = [
   "api/src/load-schema.ts",
   "api/src/managed-fields/path-element.ts",
   "apiserver/src/history/record-state.ts",
+  "apiserver/src/history/stored-authors.ts",
   "apiserver/src/server/extension-authentication.ts",
   "apiserver/src/server/handle-document.ts",
   "apiserver/src/server/media/json-media.ts",

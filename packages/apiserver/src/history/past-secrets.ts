@@ -3,14 +3,7 @@
  * values that the Secret no longer has. A write may contain such a placeholder, and so restores the
  * value. The user could then read it, so it must be a value that the user has changed or deleted.
  */
-import {
-  forbidden,
-  HIDDEN,
-  hideSecretValues,
-  type KubeObject,
-  SECRETS,
-  type User,
-} from "@sagong/api";
+import { forbidden, HIDDEN, hideSecretValues, type KubeObject, SECRETS } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import type { WriteContext } from "../admission/write-context.js";
@@ -19,27 +12,12 @@ import type { StorageEntry } from "../storage/storage.js";
 import { ALL_CHANGES } from "./history-page.js";
 import type { HistoryReader } from "./past.js";
 
-export interface SecretAccess {
-  readonly user: User;
-  readonly namespace?: string | undefined;
-  /** Default: all Secrets. */
-  readonly name?: string | undefined;
-}
-
 /** Placeholders in `data` are in base64, so that every client can read and write them. */
 const PLACEHOLDER = /^\*\*\* \(hidden value of revision (\d{1,16})\)$/;
 const PLACEHOLDER_CODE = btoa("*** (hidden va").slice(0, 16);
 /** Replaces a value in a dry run, which leaves no trace. It is valid for every type of Secret. */
 const STAND_IN = "{}";
 const READ = { verb: "get", group: "", version: "v1", resource: SECRETS.resource };
-
-export async function mayReadPastSecrets(
-  authorizer: Authorizer,
-  { user, namespace, name }: SecretAccess,
-): Promise<boolean> {
-  const asked = { ...READ, resource: "secrets/history", namespace, name };
-  return (await authorizer.decide(user, asked)).verdict === "allow";
-}
 
 /** Returns a function that hides versions of one Secret. Equal values get equal placeholders. */
 export function createPastMask(
@@ -77,7 +55,7 @@ export async function restorePastValues(
   const asked = { ...READ, namespace, name };
   const mayRead = (await authorizer.decide(user, asked)).verdict === "allow";
   const since = mayRead ? await visibleVersions.firstVisibleVersion(user, asked) : Infinity;
-  const mayReadAll = await mayReadPastSecrets(authorizer, { user, namespace, name });
+  const mayReadAll = await visibleVersions.mayReadPastSecrets(user, { namespace, name });
   const key = `/${SECRETS.resource}/${namespace}/${name}`;
   const { first, changes } = await past.changes(key, { ...ALL_CHANGES, since });
   const versions = [first, ...changes.map(({ after }) => after)];

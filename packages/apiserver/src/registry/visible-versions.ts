@@ -13,7 +13,6 @@ import {
 } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
-import { mayReadPastSecrets } from "../history/past-secrets.js";
 import type { ListSelection } from "./selection-predicate.js";
 
 export class VisibleVersions {
@@ -37,6 +36,15 @@ export class VisibleVersions {
     if (namespace === undefined) return 0;
     if ((await this.#authorizer.decide(user, everywhere)).verdict === "allow") return 0;
     return (await this.#createdAt(namespace)) ?? Infinity;
+  }
+
+  /** Whether the user may read values that Secrets no longer have. */
+  async mayReadPastSecrets(
+    user: User,
+    place: Pick<AccessAttributes, "name" | "namespace">,
+  ): Promise<boolean> {
+    const asked = { ...place, verb: "get", group: "", version: "v1", resource: "secrets/history" };
+    return (await this.#authorizer.decide(user, asked)).verdict === "allow";
   }
 
   /**
@@ -63,8 +71,7 @@ export class VisibleVersions {
       };
       if (group === "" && resource === SECRETS.resource) {
         const { grantedAt = 0 } = await this.#authorizer.decide(reader, asked);
-        const access = { user: reader, namespace, name };
-        if (delivered < grantedAt && !(await mayReadPastSecrets(this.#authorizer, access)))
+        if (delivered < grantedAt && !(await this.mayReadPastSecrets(reader, { namespace, name })))
           throw expiredError(
             `too old resource version: ${delivered} is from before the user got access`,
           );

@@ -18,7 +18,7 @@ import { type KindDefinition, NAMESPACE, type Verb } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { formatTimeToSeconds } from "../history/moment.js";
 import type { HistoryReader } from "../history/past.js";
-import { createPastMask, mayReadPastSecrets } from "../history/past-secrets.js";
+import { createPastMask } from "../history/past-secrets.js";
 import { PastStorage } from "../history/past-storage.js";
 import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
@@ -239,7 +239,8 @@ async function hideFromReader(
 ): Promise<readonly StoredItem[]> {
   if (resource.storage.folder !== SECRETS.resource) return items;
   const { namespace, name } = info;
-  if (await mayReadPastSecrets(server.registry.authorizer, { user, namespace, name })) return items;
+  if (await server.registry.visibleVersions.mayReadPastSecrets(user, { namespace, name }))
+    return items;
   const hidden: StoredItem[] = [];
   for (const [key, versions] of Map.groupBy(items, (one) => one.key))
     hidden.push(...versions.map(createPastMask((await past.readCurrent(key))?.object)));

@@ -1,3 +1,4 @@
+/** Checks of a store that answers: alarms that block writes, and members that are silent or full. */
 import { formatCount } from "@sagong/base";
 import { AlarmType, type EtcdClient, FULL_ALONE_TEXT } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";

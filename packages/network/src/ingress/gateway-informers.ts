@@ -33,7 +33,7 @@ import { TlsPolicies } from "./tls-policies.js";
 export const TLS_SECRETS = { fieldSelector: "type=kubernetes.io/tls" };
 const CLASS_NAME = "sagong";
 const RETRY_MS = 1_000;
-/** How often to look for the definition of BackendTLSPolicies, while there are gateways. */
+/** Interval for discovering the definition of BackendTLSPolicies, while there are gateways. */
 const DISCOVERY_MS = 5_000;
 const DISCOVERY = "discovery/";
 
