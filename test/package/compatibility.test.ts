@@ -30,7 +30,9 @@ describe("commands and flags", () => {
   beforeAll(async () => void (now = new Map(await commandFacts(CLONE))));
 
   it("are kept", () => {
-    expect(findBrokenFacts(RECORD.commands, now)).toEqual(correctionsFor("commands"));
+    expect(findBrokenFacts(RECORD.commands, now).toSorted()).toEqual(
+      correctionsFor("commands").toSorted(),
+    );
   });
 });
 
