@@ -22,6 +22,8 @@ export interface Workload {
   readonly runs: "always" | "once" | "on-every-node";
   /** Cron schedule by which servers repeat a workload that runs once. */
   readonly schedule?: string | undefined;
+  /** The time after which a scheduled run is ended. */
+  readonly deadlineSeconds?: number | undefined;
   readonly replicas?: number | undefined;
   readonly container: ContainerSettings;
   readonly pod: PodSettings;

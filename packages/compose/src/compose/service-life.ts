@@ -3,6 +3,7 @@ import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/extensions";
 import { type Fields, unexpectedValueError } from "../source/fields.js";
 import type { Workload } from "../workload.js";
 import type { NamedService } from "./compose-context.js";
+import { durationSeconds } from "./healthcheck.js";
 
 /**
  * Alternative names for restart policies. A stopped container stays stopped under every policy, so
@@ -53,11 +54,21 @@ export function runPolicyOf(
   return { runs: "once", restart: { when: "on-failure" } };
 }
 
-/** Endless retries would keep a scheduled job from its next run. */
-export function scheduledPolicyOf(service: Fields): Pick<Workload, "runs" | "restart"> {
+/** Endless retries, or a run that hangs, would keep a scheduled job from its next run. */
+export function scheduledPolicyOf(
+  service: Fields,
+): Pick<Workload, "runs" | "restart" | "deadlineSeconds"> {
+  const deadline = service.text("x-deadline") ?? "24h";
+  const deadlineSeconds = durationSeconds(deadline, service.at("x-deadline"));
+  if (deadlineSeconds <= 1)
+    throw unexpectedValueError(
+      service.at("x-deadline"),
+      deadline,
+      "more than a second, such as 72h",
+    );
   const given = policyOf(service);
   const isLimited = given?.when === "on-failure" && Boolean(given.retries);
-  return { runs: "once", restart: isLimited ? given : { when: "no" } };
+  return { runs: "once", restart: isLimited ? given : { when: "no" }, deadlineSeconds };
 }
 
 /** `deploy.restart_policy` replaces `restart`. Undefined if the service names no policy. */

@@ -77,7 +77,7 @@ export function workloadObject(
 }
 
 function jobObject(
-  { name, schedule, production }: Workload,
+  { name, schedule, deadlineSeconds, production }: Workload,
   template: PodTemplateSpec,
 ): Job | CronJob {
   const metadata = { name };
@@ -97,7 +97,12 @@ function jobObject(
     apiVersion: "batch/v1",
     kind: "CronJob",
     metadata,
-    spec: { schedule, timeZone: "Etc/UTC", concurrencyPolicy: "Forbid", jobTemplate: { spec } },
+    spec: {
+      schedule,
+      timeZone: "Etc/UTC",
+      concurrencyPolicy: "Forbid",
+      jobTemplate: { spec: { ...spec, activeDeadlineSeconds: deadlineSeconds } },
+    },
   };
 }
 

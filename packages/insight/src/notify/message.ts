@@ -10,6 +10,7 @@ import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
 const TITLES: Readonly<Record<Problem["kind"], string>> = {
   "release-failed": "a release has failed",
   "service-crashed": "a service has crashed",
+  "job-failed": "a scheduled job has failed or hangs",
   "backup-overdue": "a backup has failed or is overdue",
   "certificate-expiring": "a certificate is expiring",
   "server-lost": "a server is lost",

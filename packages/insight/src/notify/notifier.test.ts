@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
+  CRON_JOBS,
   EVENTS,
   INGRESSES,
+  JOBS,
   LEASES,
   NAMESPACES,
   NODES,
@@ -277,6 +279,35 @@ it("sends a failed backup, and later an overdue one", async () => {
   await report("Saved");
   expect(await checkAfter()).toBe("");
   expect(await checkAfter(2 * HOUR_MS)).toContain("has a backup that was due");
+});
+
+it("sends a scheduled job that hangs, and one that fails after a success", async () => {
+  const { client, clock, checkAfter } = await openShop();
+  const metadata = { namespace, name: "report" };
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
+  const cron = await client.create(CRON_JOBS, {
+    metadata,
+    spec: {
+      schedule: "* * * * *",
+      concurrencyPolicy: "Forbid",
+      jobTemplate: { spec: { template } },
+    },
+  });
+  const report = (status: object) => client.patch(CRON_JOBS, metadata, { status }, STATUS);
+  const before = timeText(clock.wallMs() - 60_000);
+  await report({ active: [metadata], lastScheduleTime: before });
+  expect(await checkAfter()).toBe("");
+  expect(await checkAfter(HOUR_MS)).toMatch(/"job-failed".*creates no new job/);
+  await report({ active: null, lastSuccessfulTime: before });
+  expect(await checkAfter()).toBe("");
+  const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "report", uid: cron.metadata.uid };
+  const ownerReferences = [{ ...owner, controller: true }];
+  await client.create(JOBS, { metadata: { ...metadata, ownerReferences }, spec: { template } });
+  const failure = { status: "True", reason: "DeadlineExceeded" };
+  const conditions = ["FailureTarget", "Failed"].map((type) => ({ ...failure, type }));
+  await client.patch(JOBS, metadata, { status: { conditions, startTime: before } }, STATUS);
+  expect(await checkAfter()).toMatch(/"job-failed".*has failed.*x-deadline/);
+  expect(await checkAfter()).toBe("");
 });
 
 it("sends an expiring certificate if an ingress uses it", async () => {

@@ -6,6 +6,7 @@ export interface Problem {
   readonly kind:
     | "release-failed"
     | "service-crashed"
+    | "job-failed"
     | "backup-overdue"
     | "certificate-expiring"
     | "server-lost"

@@ -1,5 +1,5 @@
-/** Finds the failed releases, crashes, missing backups and expiring certificates of one namespace. Pure. */
-import { GATEWAYS, INGRESSES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
+/** Finds the failed releases, crashes, failed jobs, missing backups and expiring certificates of one namespace. Pure. */
+import { CRON_JOBS, GATEWAYS, INGRESSES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import {
   acmeRequestsOfGateway,
   acmeRequestsOfIngress,
@@ -15,6 +15,7 @@ import type { Facts } from "../why/facts.js";
 import { explainAcme } from "../why/network/explain-acme.js";
 import { certificateState } from "../why/network/explain-certificate.js";
 import { withBackupState } from "../why/storage/explain-backups.js";
+import { explainBadRun } from "../why/workloads/explain-job.js";
 import { findCrashes } from "./crash-problems.js";
 import type { Problem } from "./plan-deliveries.js";
 
@@ -37,6 +38,7 @@ export function findProjectProblems(facts: Facts, project: Project): readonly Pr
     ...(name === undefined ? [] : [{ kind: "test", name, answer } as const]),
     ...findFailedReleases(project),
     ...findReleasedCrashes(facts, project),
+    ...findFailedJobs(facts, project),
     ...findMissingBackups(facts, project),
     ...project.secrets.flatMap((secret) => findExpiry(facts, secret) ?? []),
   ];
@@ -72,6 +74,13 @@ function findReleasedCrashes(facts: Facts, { namespace, secrets }: Project): rea
   return findCrashes(facts, namespace).map((one) =>
     isReleasing ? { ...one, answer: undefined } : one,
   );
+}
+
+function findFailedJobs(facts: Facts, { namespace }: Project): readonly Problem[] {
+  return (facts.list(CRON_JOBS, namespace) ?? []).flatMap((cron) => {
+    const answer = explainBadRun(facts, cron);
+    return answer ? { kind: "job-failed", name: cron.metadata.name, answer } : [];
+  });
 }
 
 function findMissingBackups(facts: Facts, { namespace }: Project): readonly Problem[] {

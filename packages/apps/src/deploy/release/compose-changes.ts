@@ -27,6 +27,7 @@ const RENAMED_FIELDS: Readonly<Record<string, string>> = {
   command: "entrypoint",
   "spec.replicas": "replicas",
   "spec.schedule": "x-schedule",
+  "spec.jobTemplate.spec.activeDeadlineSeconds": "x-deadline",
 };
 
 /** Fields of a pod and of a container come without their path. Unknown fields stay as they are. */

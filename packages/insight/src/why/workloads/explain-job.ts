@@ -40,7 +40,12 @@ export function explainJob(facts: Facts, job: Stored<Job>): Answer {
     return problemAnswer(about, `has failed: ${failure.message || failure.reason || ""}`, {
       field: FIELDS[failure.reason ?? ""] ?? "spec.backoffLimit",
       causes: explainPodProblems(facts, last),
-      help: failureHelp(job),
+      help: [
+        ...failureHelp(job),
+        ...(failure.reason === "DeadlineExceeded" && ownerOf(job)?.kind === CRON_JOBS.kind
+          ? ["in a Compose file, x-deadline gives the job more time"]
+          : []),
+      ],
     });
   }
   if (job.spec?.suspend) {
@@ -129,6 +134,25 @@ export function explainCronJob(facts: Facts, cron: Stored<CronJob>): Answer {
   const referrer = { about, verb: "could not run its next job: it needs" };
   const broken = explainBrokenReferences(facts, referrer, referencesOf(CRON_JOBS, cron));
   return combineProblems(about, broken) ?? healthyAnswer(about, `waits for its time: ${next}`);
+}
+
+/**
+ * Explains a run that blocks the next one, or else the last run that has ended, if it has failed.
+ * Undefined if neither exists.
+ */
+export function explainBadRun(facts: Facts, cron: Stored<CronJob>): Answer | undefined {
+  const { schedule = "", timeZone, suspend, concurrencyPolicy } = cron.spec ?? {};
+  const { active = [], lastScheduleTime = "", lastSuccessfulTime = "" } = cron.status ?? {};
+  const jobs = filterOwnedBy(facts.list(JOBS, cron.metadata.namespace) ?? [], cron);
+  if (active.length > 0 && lastScheduleTime && concurrencyPolicy === "Forbid" && !suspend) {
+    const dueMs = cronTimes(schedule, timeZone).nextMs(Date.parse(lastScheduleTime)) ?? Infinity;
+    if (facts.nowMs - dueMs >= OVERRUN_MS) return explainMissedRun(facts, cron, jobs);
+  }
+  const hasFailed = ({ status }: Job) =>
+    status?.conditions?.some((one) => one.type === "Failed" && one.status === "True");
+  const failed = jobs.toSorted((a, b) => startOf(a) - startOf(b)).findLast(hasFailed);
+  if (!failed || startOf(failed) < Date.parse(lastSuccessfulTime)) return undefined;
+  return explainJob(facts, failed);
 }
 
 /** The time that a working controller may need to create a job. */
