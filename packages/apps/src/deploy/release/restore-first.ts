@@ -41,7 +41,7 @@ export interface FirstRestore extends PlannedClaim {
 
 const BIND_MS = 60_000;
 
-/** Changes nothing. A repository that cannot be read only causes a warning. */
+/** Changes nothing. Rejects with `CommandError` if a repository elsewhere cannot be read. */
 export async function planFirstRestores(
   session: Session,
   objects: readonly KubeObject[],
@@ -68,6 +68,11 @@ export async function planFirstRestores(
         restores.push({ ...one, snapshot, node: node.metadata.name });
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
+      // A folder can be created and allowed only after the servers are installed.
+      if (!entries["repository"]?.startsWith("/"))
+        throw new CommandError(
+          `${claim} may have backups, but they cannot be read: ${error.message}. Remove the cause, or add --no-restore to start with empty volumes`,
+        );
       calls.warn(`${claim} starts empty, and may have backups: ${error.message}`);
     }
   }
