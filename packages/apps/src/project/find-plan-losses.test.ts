@@ -46,12 +46,12 @@ async function openDev(namespace: string) {
   return { run, said, stop: () => pruneProjectObjects(session, namespace) };
 }
 
-it("the plan of a release names a claim that goes with a removed object", async () => {
+it("a release is refused if a claim would go with a removed object", async () => {
   await releaseObjects(cluster, "released", [owner("1")]);
   await addOwnedClaim("released");
   const other = testObject("ConfigMap", "other", {});
-  const { text } = await releaseObjects(cluster, "released", [other], { yes: false });
-  expect(text).toContain(`Warning: ${LOSS}.`);
+  const { outcome } = await releaseObjects(cluster, "released", [other]);
+  expect(outcome).toContain(`would delete data: ${LOSS}`);
 });
 
 it("dev does not replace the owner of a claim, and names the claim when it removes the owner", async () => {

@@ -21,6 +21,7 @@ import { shellWords } from "./shell-words.js";
 import type { Substitutions } from "./substitutions.js";
 
 interface CompletionContext {
+  readonly isOnServers: boolean;
   readonly files: SourceFiles;
   readonly remarks: Remarks;
   readonly variables: Variables;
@@ -111,7 +112,7 @@ function lastOfEachDevice(devices: readonly SourceTree[]): readonly SourceTree[]
 /** The entries of `env_file`, each with the `variables` that it sets. */
 function withFileVariables(
   service: Fields,
-  { files, remarks, variables }: CompletionContext,
+  { files, remarks, variables, isOnServers }: CompletionContext,
 ): SourceMap {
   const own = Object.entries(service.pairs("environment")).flatMap(([name, value]) =>
     value === null ? [] : [[name, value] as const],
@@ -133,6 +134,9 @@ function withFileVariables(
       );
     const kind = files.kindOf(source);
     if (kind === undefined || kind === "folder") {
+      // A release would take the variables away from the running service.
+      if (isRequired && isOnServers)
+        throw unexpectedValueError(file.path, source, "a file that exists, or required: false");
       if (isRequired)
         remarks.addWarning(file.path, `${source} does not exist: its variables are missing`);
       return undefined;

@@ -27,6 +27,8 @@ export interface ProductionSettings {
   readonly servers: number;
   /** The mounts of earlier releases. While they are unknown, any writable folder may be a claim. */
   readonly released?: readonly ClaimMount[] | "unknown";
+  /** The workloads of the current release. */
+  readonly running?: readonly string[];
   /** The anonymous volumes that get a claim, by workload. They include each `VOLUME` of its image. */
   readonly keptPaths?: ReadonlyMap<string, readonly string[]>;
 }

@@ -14,6 +14,8 @@ import { projectName } from "./project-name.js";
 import type { Substitutions } from "./substitutions.js";
 
 export interface ComposeInput extends FileSelection {
+  /** Set if the project runs on servers. */
+  readonly production?: object | undefined;
   /** Enabled profiles; `*` enables all. If the list is empty, `COMPOSE_PROFILES` is used. */
   readonly profiles: readonly string[];
   /** Has priority over `COMPOSE_PROJECT_NAME` and `name`. */
@@ -65,7 +67,8 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
   const profiles = enabledProfiles(input.profiles, variables);
   const active = new Set(fields.keys.filter((key) => isActive(fields.fields(key), profiles)));
   const { substitutions } = merger;
-  const around = { files, remarks, variables, substitutions, active };
+  const isOnServers = input.production !== undefined;
+  const around = { files, remarks, variables, substitutions, active, isOnServers };
   const project: ComposeProject = {
     name,
     isNamed,

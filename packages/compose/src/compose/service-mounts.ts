@@ -134,7 +134,14 @@ function volumeMount(volume: Fields, named: Service, context: ComposeContext): M
         "an existing path: create_host_path is false",
       );
     const built = named.service.fields("build").text("context");
-    const binding = { ...context, at: volume.path, isReadOnly, isOfProject, built };
+    const binding = {
+      ...context,
+      at: volume.path,
+      isReadOnly,
+      isOfProject,
+      built,
+      service: named.name,
+    };
     const found = storageForBind(source, binding);
     return found ? { ...mount, ...bindOptions, ...found } : path;
   }
@@ -186,7 +193,11 @@ function sharedMemoryMount(service: Fields): readonly Mount[] {
   return [{ path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) }];
 }
 
+/** Files that only keep an empty folder in Git. */
+const PLACEHOLDER = /^\.(?:gitkeep|gitignore|keep)$/;
+
 interface BindOptions extends ComposeContext {
+  readonly service: string;
   readonly at: string;
   readonly isReadOnly: boolean;
   /** Whether the compose file uses a relative path. */
@@ -198,7 +209,7 @@ interface BindOptions extends ComposeContext {
 /** The replacement for a path of this machine; undefined if none is needed. */
 function storageForBind(
   source: string,
-  { at, isReadOnly, isOfProject, built, ...context }: BindOptions,
+  { at, isReadOnly, isOfProject, built, service, ...context }: BindOptions,
 ): Pick<Mount, "storage" | "subPath"> | undefined {
   const { files, remarks, configMaps, secrets, claims, live, production } = context;
   const kind = files.kindOf(source);
@@ -216,7 +227,12 @@ function storageForBind(
     return { kind: "claim", name, size: CLAIM_SIZE, isExternal: false };
   };
   if (isReleasedClaim(source, context)) return { storage: claim() };
-  if (kind === undefined || (kind === "folder" && files.namesIn(source).length === 0)) {
+  const names = kind === "folder" ? files.namesIn(source) : undefined;
+  // A claim would hide what a running copy has written there.
+  const isNew = production !== undefined && !production.running?.includes(dnsLabel(service));
+  const isForData = isNew && !isReadOnly && names?.every((name) => PLACEHOLDER.test(name));
+  if (isForData) return { storage: claim() };
+  if (kind === undefined || names?.length === 0) {
     if (isReadOnly || /\.\w+$/.test(source)) {
       if (production) throw new ImportError(`${at} is ${source}, expected a path that has files`);
       remarks.addWarning(at, `${source} does not exist here: it must exist on each node`);
@@ -227,7 +243,7 @@ function storageForBind(
   if (built !== undefined && kind === "folder" && isBelow(source, built)) {
     remarks.addWarning(
       at,
-      "not converted: the image is built from this folder, and contains its files",
+      `not converted: the image is built from this folder, and contains its files${isReadOnly || !production ? "" : ". If the service writes data there, use a named volume"}`,
     );
     return undefined;
   }

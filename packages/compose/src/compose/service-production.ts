@@ -8,6 +8,7 @@ import { isRouteHost, parseRoutePort } from "./route-parts.js";
 
 const HTTP = 80;
 const HTTPS = 443;
+const OWN_PROFILE = /^(?:seccomp|apparmor)[:=](?!(?:unconfined|builtin|docker-default)$)/;
 const SERVICE_KEYS = ["x-domain", "x-port", "x-publish", "x-backup", "x-schedule", "x-ephemeral"];
 
 export function productionWishesOf(
@@ -15,6 +16,13 @@ export function productionWishesOf(
   ports: readonly WorkloadPort[],
 ): ProductionWishes {
   reportMisspelledKeys(service, SERVICE_KEYS);
+  const profile = service.texts("security_opt").find((one) => OWN_PROFILE.test(one));
+  if (profile !== undefined)
+    throw unexpectedValueError(
+      service.at("security_opt"),
+      profile,
+      "no profile of your own, which servers cannot apply: remove it for the default one, or write unconfined",
+    );
   const deploy = service.fields("deploy");
   const domains = domainsOf(service);
   if (domains.length === 0 && service.tree("x-port") !== undefined)

@@ -273,6 +273,8 @@ describe("ports and folders on servers", () => {
     [`x-publish: 22`, `x-publish is "22", expected a published port`],
     [`ports: ["80:80"], x-publish: 80`, "these need x-domain"],
     [`volumes: ["./missing.conf:/x"]`, "expected a path that has files"],
+    [`env_file: missing.env`, "expected a file that exists, or required: false"],
+    [`security_opt: [seccomp=strict.json]`, "remove it for the default one"],
     [`deploy: { update_config: { order: first } }`, "expected start-first or stop-first"],
   ])("refuses %s", (fields, text) => {
     expect(() => oneService(fields)).toThrow(text);
@@ -285,6 +287,14 @@ describe("ports and folders on servers", () => {
     const compose = `services: { app: { image: app, ports: ["10.9.0.5:80:80"] } }`;
     for (const result of [importFor(1, compose), importInMemory({ "compose.yaml": compose })])
       expect(JSON.stringify(result.objects)).not.toMatch(/Ingress|LoadBalancer|hostPort/);
+  });
+
+  it("keeps a folder with only Git's placeholder, unless a running copy has written there", () => {
+    const compose = `services: { app: { build: ., volumes: ["./uploads:/app/uploads"] } }`;
+    const files = { "compose.yaml": compose, Dockerfile: "FROM app", "uploads/.gitkeep": "" };
+    expect(importFor(1, files).objects).toHaveProperty(["PersistentVolumeClaim/uploads"]);
+    const { objects } = importInMemory(files, { production: { servers: 1, running: ["app"] } });
+    expect(objects).not.toHaveProperty(["PersistentVolumeClaim/uploads"]);
   });
 
   it("refuses a folder that is too large for a copy, and a domain of two services", () => {

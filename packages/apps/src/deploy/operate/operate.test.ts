@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CRON_JOBS, PODS } from "@sagong/api";
+import { CRON_JOBS, INGRESSES, keyOf, PODS } from "@sagong/api";
 import { BACKUP, NAMES, NAMES_SERVICE } from "@sagong/api/extensions";
 import { timeText } from "@sagong/api/meta";
 import { errorLine } from "@sagong/client/session";
@@ -42,7 +42,12 @@ const STAGING =
 function newProject(files: Readonly<Record<string, string>> = {}) {
   const name = `shop-${++count}`;
   const folder = mkdtempSync(join(tmpdir(), "sagong-operate-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(async () => {
+    rmSync(folder, { recursive: true });
+    // The next project has the same domain.
+    for (const one of (await cluster.client.list(INGRESSES)).items)
+      await cluster.client.delete(INGRESSES, keyOf(one));
+  });
   const all = {
     "compose.yaml": `name: ${name}${SHOP}`,
     ".env": "KEY=live-key\nMAIL=same",

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NAMESPACES, PODS } from "@sagong/api";
+import { INGRESSES, NAMESPACES, PODS } from "@sagong/api";
 import { CommandError } from "@sagong/client/session";
 import { digestOf } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
@@ -200,4 +200,17 @@ it("explainFailure() shortens digests", async () => {
   const error = new CommandError(`cannot pull web${DIGEST}`);
   const { reason } = await explainFailure(cluster.session("failure"), error, []);
   expect(reason).toMatch(/web@sha256:a{12}$/);
+});
+
+it("deploy() refuses a domain that another project serves", async () => {
+  const services = { web: { ...web, "x-domain": "taken.test" } };
+  const backend = { service: { name: "web", port: { number: 80 } } };
+  const http = { paths: [{ path: "/", pathType: "Prefix", backend }] };
+  await cluster.client.create(INGRESSES, {
+    metadata: { namespace: "kube-system", name: "web" },
+    spec: { rules: [{ host: "taken.test", http }] },
+  });
+  await expect(release("second", services)).rejects.toThrow(
+    "kube-system already serves taken.test/",
+  );
 });

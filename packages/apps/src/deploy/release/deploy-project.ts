@@ -199,6 +199,7 @@ async function draftRelease(
     : await loadDeployedProject(flags, io, {
         servers: servers.length || nodes.length || 1,
         released: releases.flatMap(({ content }) => content.objects.flatMap(claimMountsOf)),
+        running: Object.keys(current?.content.services ?? {}),
         keptPaths: volumes.keptPaths,
       });
   const live = current?.content.objects;

@@ -1,7 +1,8 @@
 /** Finds out what a release would change, and describes it. Changes nothing. */
 import { INGRESSES, isApiError, type KubeObject, NODES } from "@sagong/api";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
-import type { Session } from "@sagong/client/session";
+import { deletesClaims } from "@sagong/client/objects";
+import { CommandError, type Session } from "@sagong/client/session";
 import { findPlanLosses } from "../../project/find-plan-losses.js";
 import { holdsData, isMigration, objectId, objectName } from "../../project/object-kinds.js";
 import { needsWrite, type PlanStep } from "../../project/plan-project.js";
@@ -13,10 +14,10 @@ import { modeOf, planObjects } from "./plan-objects.js";
 import { type PlannedObject, planStages } from "./plan-stages.js";
 import {
   changeWarnings,
+  describeTakenRoutes,
   emptyVolumeWarnings,
   folderWarnings,
   repositoryFolders,
-  takenRouteWarnings,
   unmountedPathWarnings,
 } from "./plan-warnings.js";
 import { currentRelease, isUnfinished, type Release } from "./release.js";
@@ -94,6 +95,7 @@ export async function planRelease(
   const purpose = restores === undefined ? "" : ` restores release ${restores}`;
   const heading = `Release ${number} of ${project}${purpose} ${place}:`;
   const [before, after] = [old.objects, release.content.objects];
+  await checkOwners(session, deletionsOf(planned, before));
   return {
     kind: "release",
     heading,
@@ -109,23 +111,40 @@ export async function planRelease(
       ...emptyVolumeWarnings(before, planned),
       ...unmountedPathWarnings(before, planned),
       ...(await checkData(session, planned, before)),
-      ...(await checkRoutes(session, after)),
+      ...(await checkRoutes(session, before, after)),
       ...(await checkBackupFolders(session, before, after)),
     ],
   };
 }
 
 /** The objects of `old` that the plan lacks are deleted. */
+function deletionsOf(
+  planned: readonly PlannedObject[],
+  old: readonly KubeObject[],
+): readonly PlanStep[] {
+  const ids = new Set(planned.map(({ object }) => objectId(object)));
+  return old
+    .filter((object) => !ids.has(objectId(object)) && !holdsData(object))
+    .map((object) => ({ action: "delete", object }));
+}
+
+/** A StatefulSet's retention policy names the loss of its claims. Other owners name nothing. */
+async function checkOwners(session: Session, deletions: readonly PlanStep[]): Promise<void> {
+  const unnamed = deletions.filter(({ object }) => !deletesClaims(object, undefined));
+  const losses = unnamed.length > 0 ? await findPlanLosses(session, unnamed, RELEASE_WRITER) : [];
+  if (losses.length > 0)
+    throw new CommandError(
+      `this release would delete data: ${losses.join("; ")}. Keep the owner in the project, or delete it yourself first`,
+    );
+}
+
 async function checkData(
   session: Session,
   planned: readonly PlannedObject[],
   old: readonly KubeObject[],
 ): Promise<readonly string[]> {
-  const ids = new Set(planned.map(({ object }) => objectId(object)));
-  const deletions = old
-    .filter((object) => !ids.has(objectId(object)) && !holdsData(object))
-    .map((object): PlanStep => ({ action: "delete", object }));
-  const losses = await findPlanLosses(session, [...planned, ...deletions], RELEASE_WRITER);
+  const steps = [...planned, ...deletionsOf(planned, old)];
+  const losses = await findPlanLosses(session, steps, RELEASE_WRITER);
   return losses.map((text) => `Warning: ${text}.`);
 }
 
@@ -150,13 +169,20 @@ async function checkBackupFolders(
   }
 }
 
+/** Rejects if the release adds a route of another namespace. An older conflict must not stop releases. */
 async function checkRoutes(
   { calls, namespace }: Session,
+  before: readonly KubeObject[],
   objects: readonly KubeObject[],
 ): Promise<readonly string[]> {
   if (!objects.some(({ kind }) => kind === "Ingress")) return [];
   try {
-    return takenRouteWarnings(objects, (await calls.list(INGRESSES)).items, namespace);
+    const { items } = await calls.list(INGRESSES);
+    const old = describeTakenRoutes(before, items, namespace);
+    const taken = describeTakenRoutes(objects, items, namespace);
+    const added = taken.filter((text) => !old.includes(text));
+    if (added.length > 0) throw new CommandError(added.join("\n"));
+    return taken.map((text) => `Warning: ${text}.`);
   } catch (error) {
     if (isApiError(error, "Forbidden")) return []; // A member of a team sees only one namespace.
     throw error;

@@ -4,9 +4,9 @@ import { expect, it } from "vitest";
 import { testObject } from "../../testing/released-app.js";
 import {
   changeWarnings,
+  describeTakenRoutes,
   folderWarnings,
   repositoryFolders,
-  takenRouteWarnings,
 } from "./plan-warnings.js";
 import { normalizeObjects } from "./release-content.js";
 
@@ -51,14 +51,14 @@ it("folderWarnings() names only the nodes that do not allow the folder, and keep
   expect(repositoryFolders(backups("s3:host/bucket", "x"))).toEqual([]);
 });
 
-it("takenRouteWarnings() names another namespace with the same host and path", () => {
+it("describeTakenRoutes() names another namespace with the same host and path", () => {
   const route = (namespace: string, path: string): KubeObject =>
     testObject("Ingress", "web", {
       metadata: { name: "web", namespace },
       spec: { rules: [{ http: { paths: [{ path }] } }] },
     });
   const live = [route("copy", "/"), route("blog", "/blog"), route("shop", "/")];
-  expect(takenRouteWarnings([route("copy", "/")], live, "copy")).toEqual([
+  expect(describeTakenRoutes([route("copy", "/")], live, "copy")).toEqual([
     expect.stringContaining("the namespace shop already serves */"),
   ]);
 });

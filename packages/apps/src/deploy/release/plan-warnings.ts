@@ -42,7 +42,7 @@ export function changeWarnings(
 }
 
 /** `live` has the ingresses of all namespaces. A checkout with another name is a second project. */
-export function takenRouteWarnings(
+export function describeTakenRoutes(
   objects: readonly KubeObject[],
   live: readonly KubeObject[],
   namespace: string,
@@ -57,7 +57,7 @@ export function takenRouteWarnings(
         .filter((route) => wanted.includes(route))
         .map(
           (route) =>
-            `Warning: the namespace ${other.metadata.namespace} already serves ${route}, and only one of both gets the visitors. If it is the same app, add --project-name ${other.metadata.namespace}.`,
+            `the namespace ${other.metadata.namespace} already serves ${route}, and only one of both gets the visitors. If it is the same app, add --project-name ${other.metadata.namespace}. Otherwise remove the route from one of them`,
         ),
     );
 }
