@@ -63,6 +63,31 @@ sagong rollback --yes`;
   expect(code).toBe(0);
 });
 
+it.skipIf(!canRun)("a service keeps its image's VOLUME, and has Docker's protections", async () => {
+  const computer = await openComputer();
+  const compose = `name: shop
+services:
+  app:
+    build: { dockerfile_inline: "FROM scratch\\nCOPY root /\\nVOLUME /state" }
+    command: sleep 600
+    init: true
+    healthcheck: { test: [CMD, test, "\${KEY}", =, "it's"], interval: 1s }
+    post_start: [{ command: [sh, -c, 'echo "$$0" >>/state/starts', "\${KEY}"] }]
+    environment: [ROUND]
+`;
+  const folder = await computer.write("image", new Map([["compose.yaml", compose]]));
+  const script = `export KEY="it's"
+ROUND=1 sagong deploy --yes
+ROUND=2 sagong deploy --yes
+sagong deploy exec app cat /state/starts
+sagong deploy exec app grep Seccomp: /proc/self/status
+sagong get networkpolicies -n shop`;
+
+  const { stdout, stderr } = await computer.run(withCluster(computer, script), folder);
+
+  expect(stdout + stderr).toMatch(/it's\nit's\n[^]*Seccomp:\s+2[^]*sagong\.project/);
+});
+
 it.skipIf(!canRun || !hasDebianPrograms())(
   "PostgreSQL keeps each confirmed row in a rename, its rollback and a failed rename",
   { timeout: 2 * LIMIT_MS },
