@@ -96,7 +96,7 @@ export class RealWorld implements World {
 
   /** Removes the project from the servers. */
   async close(): Promise<void> {
-    const namespaces = [this.project, `${this.project}-staging`];
+    const namespaces = [this.project, `${this.project}-staging`, `${this.project}-manifests`];
     const words = ["delete", "namespace", "--ignore-not-found", ...namespaces];
     const { code, output } = await inspect(this.#journey, words);
     if (code !== 0) throw new Error(output);

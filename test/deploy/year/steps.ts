@@ -29,7 +29,7 @@ export type Step =
       readonly nights: number;
       readonly givesUp: boolean;
     }
-  | { readonly kind: (typeof PLAIN)[number]; readonly one: number };
+  | { readonly kind: (typeof PLAIN | typeof NEIGHBOURS)[number]; readonly one: number };
 
 const PLAIN = [
   "backup now",
@@ -40,6 +40,7 @@ const PLAIN = [
   "remove volume",
   "remove server",
 ] as const;
+const NEIGHBOURS = ["deploy namesake", "deploy manifests"] as const;
 const MOMENTS_MAX = 12;
 
 const one = fc.nat(5);
@@ -81,10 +82,11 @@ const LOSS: fc.Arbitrary<Step> = record({
   givesUp: fc.boolean(),
 });
 
-/** A history has `length` steps, then a loss of files, and then one more step. */
+/** A history has `length` steps, a loss of files, one more step, and a release of another project. */
 export function historiesOf(length: number): fc.Arbitrary<readonly Step[]> {
   const steps = Array.from({ length }, () => fc.oneof(STEP));
-  return fc.noBias(fc.tuple(...steps, LOSS, STEP));
+  const neighbour: fc.Arbitrary<Step> = record({ kind: fc.constantFrom(...NEIGHBOURS), one });
+  return fc.noBias(fc.tuple(...steps, LOSS, STEP, neighbour));
 }
 
 export async function drawHistory(seed: number, length: number): Promise<readonly Step[]> {

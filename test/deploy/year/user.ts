@@ -1,6 +1,7 @@
 /** A user who types the steps of a history, follows the advice, and keeps the ledger. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { findAdvice, isQuestion, isRestore } from "./advice.js";
+import { writeManifests, writeNamesake } from "./neighbours.js";
 import {
   applyEdit,
   type Edit,
@@ -119,6 +120,15 @@ class User {
         const unused = [...ledger.rows.keys()].filter((one) => !used.includes(one));
         return unused.length > 0 ? this.#removeVolume(pick(unused, step.one)) : undefined;
       }
+      case "deploy namesake":
+        // The next check shows whether it has replaced the project.
+        return void (await this.#type(["deploy", "--yes"], { folder: writeNamesake(this.#world) }));
+      case "deploy manifests":
+        for (const version of ["1", "2"])
+          await this.#succeed(["deploy", "--yes"], {
+            folder: writeManifests(this.#world, version),
+          });
+        return;
       case "remove server":
         return this.#removeServer(server, live);
       case "lose server":
