@@ -6,7 +6,7 @@ export interface Service {
   readonly name: string;
   /** A service with a volume is a database. */
   readonly volume: string | undefined;
-  /** Where an anonymous volume is declared. Its name follows that of the service. */
+  /** The place that declares an anonymous volume. Its name follows that of the service. */
   readonly anonymous?: "image" | "file" | undefined;
   readonly isBuilt: boolean;
 }

@@ -1,3 +1,4 @@
+/** The settings and the shared state of one conversion of a Compose project. */
 import type { Fields } from "../source/fields.js";
 import type { ObjectNames } from "../source/object-names.js";
 import type { Remarks } from "../source/remarks.js";

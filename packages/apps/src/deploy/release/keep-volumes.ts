@@ -85,7 +85,7 @@ export function checkFrozen({ frozen }: VolumePlan, release: Release, current: R
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
 }
 
-/** As in `sagong dev`, a `VOLUME` below a mount keeps its data in that mount. */
+/** A `VOLUME` below a mount keeps its data in that mount, as in `sagong dev`. */
 function anonymousPaths(
   { mounts, production }: Workload,
   declared: readonly string[],
