@@ -14,7 +14,7 @@ export const JOURNEYS = [
   "test/package/host-projects.test.ts",
   "test/machines/control-plane.test.ts",
   "test/console/oncall.test.ts",
-  "test/matrix/matrix.test.ts",
+
   "test/machines/upgrade-machines.test.ts",
   "test/machines/restore.test.ts",
   "test/console/console.test.ts",

@@ -9,6 +9,8 @@ import { availableParallelism, loadavg } from "node:os";
 import { repositoryRoot } from "../support/repository-root.js";
 import { applyQuirks, type QuirkyMachine } from "./apply-quirks.js";
 import type { DrawnMachine, Quirks } from "./draw-machine.js";
+import { checkNeighbours, type Neighbourhood } from "./neighbours.js";
+import { networkFlagOf } from "./rows.js";
 import { withMachine } from "./run-row.js";
 import {
   describeCluster,
@@ -17,10 +19,10 @@ import {
   expectNoLeftovers,
   IMAGE,
   REGISTRY,
-  type ScenarioContext,
 } from "./scenario.js";
+import { Shell } from "./shell.js";
 
-type Stage = ScenarioContext & QuirkyMachine & DrawnMachine;
+type Stage = Neighbourhood & QuirkyMachine & DrawnMachine;
 
 const MESSAGE_LIMIT_MS = 10_000;
 
@@ -55,7 +57,8 @@ export function checkPromise(
   report: (step: string) => void = () => {},
 ): Promise<string> {
   return withMachine(kit, drawn.row, async (opened) => {
-    const stage = { ...drawn, ...(await applyQuirks(opened, drawn)), report };
+    const computer = new Shell(opened.outside.prefix);
+    const stage = { ...drawn, ...(await applyQuirks(opened, drawn)), computer, report };
     let outcome = "";
     await expectNoLeftovers(stage, async (noteTraces) => {
       outcome = await useCluster(stage, () => noteTraces(/^process: .*sleep/m));
@@ -126,7 +129,7 @@ function readStartOutput(user: Stage["user"]): Promise<string> {
 function startCommand({ row, quirks }: Stage): string {
   const registry = `--insecure-registry=${REGISTRY}`;
   if (quirks.encrypt === "no")
-    return `exec "$SHELL" -c 'sagong start --detach --network=${row.network} ${registry} 2>&1' </dev/null`;
+    return `exec "$SHELL" -c 'sagong start --detach ${networkFlagOf(row)} ${registry} 2>&1' </dev/null`;
   return `setsid sagong init --encrypt --skip-token-print ${registry} >init.log 2>&1 </dev/null &
     until [ -f .sagong/env ]; do kill -0 $! 2>/dev/null || { cat init.log; exit 1; }; sleep 0.1; done`;
 }
@@ -137,6 +140,7 @@ async function runJobs(stage: Stage, said: string): Promise<string> {
   await checkCapacity(stage);
   const summary = await readStartOutput(user);
   const hasImages = !isExcused(`${said}${summary}`, { missing: quirks.missing });
+  const image = hasImages ? IMAGE : "host";
   // `sagong init` has one member, so no other leader can be elected.
   const hasThreeMembers = quirks.encrypt === "no";
   if (hasThreeMembers) {
@@ -147,11 +151,12 @@ async function runJobs(stage: Stage, said: string): Promise<string> {
         CLONE: repositoryRoot(),
         NODE: process.execPath,
       })
-      .runOrThrow(`"$NODE" "$CLONE/test/dist/matrix/main-job-program.js" "$DATA" ${IMAGE}`);
+      .runOrThrow(`"$NODE" "$CLONE/test/dist/matrix/main-job-program.js" "$DATA" ${image}`);
     // The next pods have the same labels.
     if (hasImages) await user.runOrThrow("kubectl delete deployment web --cascade=foreground");
   }
   if (hasImages || !hasThreeMembers) await exercisePods({ row, root, user, report }, IMAGE);
+  await checkNeighbours(stage, image);
   if (!hasThreeMembers) return "pods ran with encryption";
   return hasImages ? "the main job ran" : "the main job ran, and the start said why images do not";
 }

@@ -20,7 +20,7 @@ import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { hasMachines, Machine } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
-import { IMAGE_PATH, PAGE, REGISTRY_PORT, startRegistry } from "./outside.js";
+import { IMAGE_PATH, MARKER, PAGE, REGISTRY_PORT, startRegistry } from "./outside.js";
 import { Shell } from "./shell.js";
 
 const TOOLS = `${repositoryRoot()}/.tools`;
@@ -78,6 +78,7 @@ async function addImage(kit: string): Promise<void> {
   const files = `${kit}/image/files`;
   writeShellRoot(files);
   writeFileSync(`${files}/home/web/index.html`, PAGE);
+  writeFileSync(`${files}/private`, `${MARKER}-image`);
   const machine = await Machine.open("builder", { hasOwnProcesses: true });
   try {
     await startRegistry(machine, kit);

@@ -23,6 +23,8 @@ export const REGISTRY_PORT = 5_000;
 export const IMAGE_PATH = "web:1";
 /** The page that the image serves. */
 export const PAGE = "hello from the image";
+/** The beginning of each text that no neighbour may read. */
+export const MARKER = "private-marker";
 
 const SAID_LENGTH_MAX = 4_096;
 

@@ -52,6 +52,11 @@ export function allRows(): readonly Row[] {
   return (rows as readonly Row[]).filter((row) => row.user === "root" || row.network === "pods");
 }
 
+/** Pod networks are the default, so only the machine's network needs a flag. */
+export function networkFlagOf(row: Row): string {
+  return row.network === "host" ? "--network=host" : "";
+}
+
 /** The name of a row, which `selectRows()` accepts. */
 export function nameOf(row: Row): string {
   return valuesOf(row).join(",");

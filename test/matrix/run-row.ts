@@ -1,13 +1,14 @@
 /** Runs the scenario on a machine that is made of namespaces. */
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
 import { Machine } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
+import { checkNeighbours } from "./neighbours.js";
 import { openExternalNetwork, OUTSIDE_ADDRESS } from "./outside.js";
 import { prepareMachine, variablesOf } from "./prepare-machine.js";
 import type { Row } from "./rows.js";
-import { runScenario } from "./scenario.js";
+import { IMAGE, runScenario } from "./scenario.js";
 import { Shell } from "./shell.js";
 
 export interface OpenedMachine {
@@ -28,9 +29,11 @@ export function runRow(
   row: Row,
   report: (step: string) => void = () => {},
 ): Promise<void> {
-  return withMachine(kit, row, ({ root, ordinary }) => {
-    const user = ordinary ? new Shell(ordinary.prefix()) : root;
-    return runScenario({ row, root, user: user.withVariables(variablesOf(kit, row)), report });
+  return withMachine(kit, row, ({ root, ordinary, outside }) => {
+    const shell = ordinary ? new Shell(ordinary.prefix()) : root;
+    const user = shell.withVariables(variablesOf(kit, row));
+    const stage = { row, root, user, computer: new Shell(outside.prefix), report };
+    return runScenario(stage, { afterStart: () => checkNeighbours(stage, IMAGE) });
   });
 }
 
@@ -58,6 +61,8 @@ export async function withMachine<T>(
       mount --bind ${folder}/images /var/lib/sagong`);
     await prepareMachine(root.withVariables({ TMPDIR: folder }), kit, row);
     const ordinary = row.user === "ordinary" ? await OrdinaryUser.add(machine) : undefined;
+    // Other accounts may enter the home, as on many machines.
+    chmodSync(ordinary?.home ?? folder, 0o755);
     const onClose = (end: () => unknown): void => void endings.unshift(end);
     onClose(() => ordinary?.remove());
     return await use({ kit, folder, machine, outside: outside.machine, root, ordinary, onClose });

@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { retryUntil } from "../support/until.js";
 import { appObjects } from "./app-objects.js";
 import { IMAGE_PATH, PAGE, REGISTRY_NAME, REGISTRY_PORT } from "./outside.js";
-import type { Row } from "./rows.js";
+import { networkFlagOf, type Row } from "./rows.js";
 import { POLL_MS, type Shell } from "./shell.js";
 import { assertNoNewLeftovers, groupsInUse, readLeftovers } from "./traces.js";
 
@@ -26,6 +26,8 @@ export interface ScenarioOptions {
   readonly start?: string;
   /** More objects to create with those of the scenario. */
   readonly objects?: readonly object[];
+  /** More checks before the scenario creates its pods. */
+  readonly afterStart?: () => Promise<void>;
   /** More checks while the pods `web` and `client` run. */
   readonly whileRunning?: () => Promise<void>;
 }
@@ -45,9 +47,10 @@ export async function runScenario(
   const { row, root, user, report } = stage;
   await expectNoLeftovers(stage, async (noteTraces) => {
     report("start");
-    const flags = `--detach --network=${row.network} --insecure-registry=${REGISTRY}`;
+    const flags = `--detach ${networkFlagOf(row)} --insecure-registry=${REGISTRY}`;
     try {
       await user.runOrThrow(`${options.start ?? "sagong start"} ${flags}`);
+      await options.afterStart?.();
       await exercisePods(stage, IMAGE, options.objects);
       await assertRowApplies(row, root, user);
       await options.whileRunning?.();

@@ -21,7 +21,12 @@ export class Shell {
   /** The same shell with more variables. */
   withVariables(variables: Readonly<Record<string, string>>): Shell {
     const words = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-    return new Shell([...this.#prefix, "env", ...words]);
+    return this.through(["env", ...words]);
+  }
+
+  /** The same shell behind one more command that runs its arguments. */
+  through(command: readonly string[]): Shell {
+    return new Shell([...this.#prefix, ...command]);
   }
 
   /**
