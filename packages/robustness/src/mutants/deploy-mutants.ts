@@ -67,7 +67,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     name: "mount-point-is-volume",
     class: "own: deploy",
     mistake: "the empty mount point of a missing disk counts as the volume",
-    file: "packages/node/src/agent/storage/volume-files.ts",
+    file: "packages/node/src/agent/pod/volumes/volume-files.ts",
     edits: [{ find: "wanted === undefined && recorded !== identity", replace: "false" }],
     expects: ["last-copy"],
     hints: { seed: 5 },

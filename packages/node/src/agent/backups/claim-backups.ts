@@ -39,7 +39,7 @@ import { syncFolder } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
-import { checkVolumeFiles, folderIdentity } from "../storage/volume-files.js";
+import { checkVolumeFiles, folderIdentity } from "../pod/volumes/volume-files.js";
 import { volumeFolder } from "../storage/volume-folder.js";
 import type { ClaimRepository } from "./claim-repository.js";
 import { runHook } from "./run-hook.js";

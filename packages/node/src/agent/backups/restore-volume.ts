@@ -12,7 +12,7 @@ import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/r
 import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
-import { checkVolumeFiles, forgetVolumeFiles } from "../storage/volume-files.js";
+import { checkVolumeFiles, forgetVolumeFiles } from "../pod/volumes/volume-files.js";
 import { makeVolumeFolder } from "../storage/volume-folder.js";
 import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
 import { SCRATCH_PREFIX } from "./run-restic.js";

@@ -13,7 +13,7 @@ import { errorText } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 import { runTool } from "@sagong/network/nftables";
-import { folderIdentity } from "../storage/volume-files.js";
+import { folderIdentity } from "../pod/volumes/volume-files.js";
 import { type ClaimRepository, DUMP_SUFFIX, type NewSnapshot } from "./claim-repository.js";
 import { pausePods } from "./pause-pods.js";
 import { type HookDependencies, runHook } from "./run-hook.js";

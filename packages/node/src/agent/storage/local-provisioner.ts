@@ -46,7 +46,7 @@ import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/contr
 import { Informer } from "@sagong/client/informer";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
-import { forgetVolumeFiles, requireVolumeFiles } from "./volume-files.js";
+import { forgetVolumeFiles, requireVolumeFiles } from "../pod/volumes/volume-files.js";
 import { makeVolumeFolder, volumeFolder } from "./volume-folder.js";
 
 /** Maximum attempts to bind a claim that others are changing. */

@@ -8,7 +8,7 @@ import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { csiVolumeOf, mountOptionsOf } from "@sagong/api/types";
 import { isMounted } from "../../runtime/mounts.js";
-import { requireVolumeFiles } from "../../storage/volume-files.js";
+import { requireVolumeFiles } from "./volume-files.js";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
 import { mountNfs, NFS_FOLDER } from "./nfs.js";

@@ -18,12 +18,11 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import { missingFilesText, type ObjectKey } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { VolumeError } from "../pod/volumes/volume-context.js";
-import { volumeFolder } from "./volume-folder.js";
+import { VolumeError } from "./volume-context.js";
 
 /** Throws `VolumeError` if the path is the folder of one of this node's volumes, and lacks its files. */
 export function requireVolumeFiles(dataDir: string, claim: ObjectKey, path: string): void {
-  if (path === volumeFolder(resolve(dataDir), basename(path)) && !checkVolumeFiles(path))
+  if (path.startsWith(resolve(dataDir, "volumes", "pvc-")) && !checkVolumeFiles(path))
     throw new VolumeError(missingFilesText(claim, path));
 }
 
