@@ -226,7 +226,10 @@ describe("x-schedule", () => {
   it("releases a CronJob without overlap, and does not run it", async () => {
     const { name, pods, ps } = await releasedProject();
     expect(await cluster.client.get(CRON_JOBS, { namespace: name, name: "report" })).toMatchObject({
-      spec: { concurrencyPolicy: "Forbid" },
+      spec: {
+        concurrencyPolicy: "Forbid",
+        jobTemplate: { spec: { activeDeadlineSeconds: 86_400 } },
+      },
     });
     expect(await pods("app=report")).toEqual([]);
     expect(await ps()).toMatch(/report +scheduled \(0 3 \* \* \*\)/);
