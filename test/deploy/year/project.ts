@@ -157,7 +157,10 @@ export function writeProject(
     services,
     volumes: Object.fromEntries(named.map((name) => [name, {}])),
   };
-  const variables = `${parts.variables}KEY=${project.key}\n`;
+  // A new value in `.env` comes with a new password for the backups.
+  const suffix = parts.changesPassword ? project.key : "";
+  const credentials = parts.variables.replace(/^RESTIC_PASSWORD=\w+/m, `$&${suffix}`);
+  const variables = `${credentials}KEY=${project.key}\n`;
   for (const [context, line] of [
     ["app", ""],
     ["stateful", `VOLUME ${parts.dataPath}\n`],

@@ -200,6 +200,12 @@ class User {
     if (volumesOf(live).length === 0) return true;
     const { code, output } = await this.#type(["backup", "now"]);
     await this.ledger.checkBackups();
+    // A failed release may leave a volume without rows behind, whose server is later lost.
+    const [, lost] = /^error: (\S+) is not on a node that answers/m.exec(output) ?? [];
+    if (lost !== undefined && !this.ledger.rows.has(lost) && !volumesOf(live).includes(lost)) {
+      await this.#removeVolume(lost);
+      return this.#backUp(live);
+    }
     ensure(code === 0 || live.isDumpBroken, "command-succeeds", output);
     for (const volume of code === 0 ? volumesOf(live) : []) {
       const { rows = [] } = this.ledger.backups.findLast((one) => one.volume === volume) ?? {};
@@ -314,7 +320,8 @@ class User {
     const { ledger } = this;
     if (!this.#world.loseFiles || live.isDumpBroken) return;
     const used = volumesOf(live);
-    for (const volume of ledger.rows.keys())
+    // Failed releases leave volumes behind, too.
+    for (const volume of new Set(this.#releases.values().flatMap(volumesOf)))
       if (!used.includes(volume)) await this.#removeVolume(volume);
     await this.#passNights(1);
     const lost = used.filter(

@@ -58,6 +58,7 @@ export interface ProjectParts {
   readonly credentials: readonly string[];
   /** Lines for `.env`, with the credentials. */
   readonly variables: string;
+  readonly changesPassword?: boolean;
   readonly timeout: string;
 }
 

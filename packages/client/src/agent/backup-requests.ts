@@ -17,6 +17,8 @@ interface RepositoryRequest extends ClaimRequest {
 export type BackupRequest =
   | (ClaimRequest & { readonly action: "save" })
   | (RepositoryRequest & { readonly action: "list" })
+  /** Makes the repository accept the password in `entries`, too. The first old one is in use. */
+  | (RepositoryRequest & { readonly action: "add-key"; readonly oldPasswords: readonly string[] })
   /** Restores a snapshot beside the volume's folder. */
   | (RepositoryRequest & {
       readonly action: "stage";
@@ -47,6 +49,7 @@ export interface BackupResults {
   /** `previous` is the new path of the folder that was there before. */
   readonly commit: { readonly path: string; readonly previous?: string | undefined };
   readonly empty: object;
+  readonly "add-key": object;
 }
 
 export type BackupReply<T> = { readonly result: T } | { readonly error: string };

@@ -102,6 +102,7 @@ class MemoryWorld implements World {
     repository: "s3:https://vault.test/backups",
     credentials: ["RESTIC_PASSWORD", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"],
     variables: "RESTIC_PASSWORD=password\nAWS_ACCESS_KEY_ID=id-1\nAWS_SECRET_ACCESS_KEY=secret\n",
+    changesPassword: true,
     timeout: "15s",
   };
   readonly #folder: string;

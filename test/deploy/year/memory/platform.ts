@@ -12,7 +12,7 @@ import { RestConnection } from "@sagong/client/rest";
 import { RegistryClient } from "@sagong/node/images";
 
 /** Returns the output. An error stands for exit code 1. */
-export type Program = (args: readonly string[], cwd: string) => string;
+export type Program = (args: readonly string[], cwd: string, env: NodeJS.ProcessEnv) => string;
 
 const EPOCH_MS = Date.UTC(2040, 0, 1, 12);
 /** Longer delays take at least `TICK_MS`, as on a slow machine. That saves most polls. */
@@ -76,8 +76,8 @@ export class Platform implements Clock {
       replace(RegistryClient.prototype, "fetchBlob", async (_name: string, digest: string) => ({
         stream: new PassThrough().end(edges.registry.get(digest)),
       })),
-      replace(childProcess, "spawn", (name: string, args: string[], { cwd = "" }) =>
-        spawnSimulated(edges.programs[name] ?? unknownProgram(name), args, cwd),
+      replace(childProcess, "spawn", (name: string, args: string[], { cwd = "", env = {} }) =>
+        spawnSimulated(edges.programs[name] ?? unknownProgram(name), args, cwd, env),
       ),
       replace(childProcess, "execFile", (name: string, ...rest: unknown[]) => {
         // No program writes during a backup, so `find` sees no change.
@@ -121,12 +121,17 @@ function unknownProgram(name: string): never {
   throw new Error(`the program ${name} is not simulated`);
 }
 
-function spawnSimulated(program: Program, args: readonly string[], cwd: string): EventEmitter {
+function spawnSimulated(
+  program: Program,
+  args: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv,
+): EventEmitter {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const child = Object.assign(new EventEmitter(), { stdout, stderr, kill: () => {} });
   let code = 0;
   try {
-    stdout.write(program(args, cwd));
+    stdout.write(program(args, cwd, env));
   } catch (error) {
     code = 1;
     stderr.write(String(error));

@@ -66,6 +66,8 @@ export const buildah: Program = (args) => {
 
 export class Restic {
   readonly #clock: Clock;
+  /** The passwords of each repository. Its first use creates it. */
+  readonly #keys = new Map<string, Set<string>>();
   #snapshots: readonly Snapshot[] = [];
   #count = 0;
 
@@ -84,15 +86,21 @@ export class Restic {
     });
   }
 
-  readonly run: Program = (args, cwd) => {
+  readonly run: Program = (args, cwd, { RESTIC_PASSWORD: password = "" }) => {
     const flag = (name: string): readonly string[] =>
       args.filter((arg) => arg.startsWith(`--${name}=`)).map((arg) => arg.slice(name.length + 3));
     const [verb, ...words] = args.filter((arg) => !arg.startsWith("--"));
     const [repository = ""] = flag("repo");
     const own = this.#snapshots.filter((one) => one.repository === repository);
+    const keys = this.#keys.get(repository) ?? new Set([password]);
+    this.#keys.set(repository, keys);
+    if (!keys.has(password)) throw new Error("wrong password or no key found");
     switch (verb) {
       case "cat":
         return "{}";
+      case "key":
+        keys.add(readFileSync(join(cwd, ...flag("new-password-file")), "utf8").trim());
+        return "";
       case "snapshots":
         return JSON.stringify(own);
       case "backup": {

@@ -6,6 +6,7 @@ import { askYesOrNo, canAsk, type Style, styleOf } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import type { Remark } from "@sagong/compose";
 import { ensureNamespace } from "../../project/ensure-namespace.js";
+import { addBackupKeys } from "./add-backup-keys.js";
 import { DeployLease } from "./deploy-lease.js";
 import { planRelease, type ReleasePlan, type ReleaseWish } from "./plan-release.js";
 import type { Release } from "./release.js";
@@ -59,6 +60,9 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
       await takeBack(stored, context);
       return "unchanged";
     }
+    const earlier = stored.map(({ content }) => content.objects);
+    const { objects } = release.content;
+    await addBackupKeys(withSignal(context.session, interrupt), { objects, earlier }, say);
     const final = (await offer.prepare?.(withSignal(context.session, interrupt))) ?? release;
     if (!(await runRelease(final, stored, context))) return "failed";
     const seconds = ((session.clock.monotonicMs() - startMs) / 1_000).toFixed(1);

@@ -29,15 +29,6 @@ it("changeWarnings() names a domain that is lost, but not one that moves", () =>
   ]);
 });
 
-it("changeWarnings() warns about a new password only for the same repository", () => {
-  const before = backups("/mnt/a", "hunter1");
-  const text = changeWarnings(before, backups("/mnt/a/", "hunter2")).join();
-  expect(text).toContain("RESTIC_PASSWORD changes, but the repository /mnt/a stays");
-  expect(text).not.toContain("hunter");
-  expect(changeWarnings(before, backups("/mnt/b", "hunter2"))).toEqual([]);
-  expect(changeWarnings(before, before)).toEqual([]);
-});
-
 it("folderWarnings() names only the nodes that do not allow the folder, and keeps their others", () => {
   const nodes = Object.entries({ a: "/mnt/a", b: "", c: "", d: "/other" }).map(([name, text]) => ({
     metadata: { name, annotations: { [BACKUP_FOLDERS]: text } },

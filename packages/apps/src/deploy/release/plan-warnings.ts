@@ -15,30 +15,13 @@ import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.j
 import type { PlannedObject } from "./plan-stages.js";
 import { configId } from "./release-content.js";
 
-interface Repository {
-  readonly address: string;
-  readonly password: string | undefined;
-}
-
 export function changeWarnings(
   before: readonly KubeObject[],
   after: readonly KubeObject[],
 ): readonly string[] {
   const served = new Set(after.flatMap(domainsOf));
   const lost = before.flatMap(domainsOf).filter((domain) => !served.has(domain));
-  const old = repositoriesOf(before);
-  const locked = repositoriesOf(after).filter(({ address, password }) => {
-    const same = old.filter((one) => one.address === address);
-    return same.length > 0 && same.every((one) => one.password !== password);
-  });
-  const warnings = [
-    ...lost.map((domain) => `Warning: the domain ${domain} is no longer served.`),
-    ...locked.map(
-      ({ address }) =>
-        `Warning: RESTIC_PASSWORD changes, but the repository ${address} stays. Backups and restores fail unless it knows this password. Keep the old one, choose a new repository, or first run restic key add for each volume.`,
-    ),
-  ];
-  return [...new Set(warnings)];
+  return [...new Set(lost)].map((domain) => `Warning: the domain ${domain} is no longer served.`);
 }
 
 /** `live` has the ingresses of all namespaces. A checkout with another name is a second project. */
@@ -112,7 +95,7 @@ export function unmountedPathWarnings(
 
 /** The repositories that are folders of the nodes. */
 export function repositoryFolders(objects: readonly KubeObject[]): readonly string[] {
-  const addresses = repositoriesOf(objects).map(({ address }) => address);
+  const addresses = repositoriesOf(objects);
   return [...new Set(addresses.filter((address) => address.startsWith("/")))];
 }
 
@@ -152,7 +135,7 @@ export function claimMountsOf(object: KubeObject): readonly ClaimMount[] {
 }
 
 /** Reads the Secrets that pods name for their backups. */
-function repositoriesOf(objects: readonly KubeObject[]): readonly Repository[] {
+function repositoriesOf(objects: readonly KubeObject[]): readonly string[] {
   const ids = objects.flatMap((object) => {
     const name = podTemplateOf(object)?.metadata?.annotations?.[BACKUP];
     return name === undefined ? [] : [configId(object, "Secret", name)];
@@ -160,7 +143,7 @@ function repositoriesOf(objects: readonly KubeObject[]): readonly Repository[] {
   return objects
     .filter((object) => ids.includes(objectId(object)))
     .map((secret) => {
-      const { repository = "", RESTIC_PASSWORD: password } = backupEntriesOf(secret as Secret); // The id has the kind.
-      return { address: repository.replace(/(?<=.)\/$/, ""), password };
+      const { repository = "" } = backupEntriesOf(secret as Secret); // The id has the kind.
+      return repository.replace(/(?<=.)\/$/, "");
     });
 }

@@ -5,7 +5,7 @@
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
-import { quoteIfNeeded } from "@sagong/base";
+import { errorText, quoteIfNeeded } from "@sagong/base";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import type { RequestLimit } from "@sagong/client/controller";
 import { summarizeOutput } from "./output-tail.js";
@@ -94,6 +94,25 @@ export class ClaimRepository {
     // Any server may have to restore. restic before 0.14 reads only version 1, and lacks the flag.
     const result = await init("--repository-version=1");
     this.#check("create", result.stderr.includes("unknown flag") ? await init() : result);
+  }
+
+  /**
+   * Makes the repository accept this password, too. The old ones stay valid, for a rollback. A missing
+   * repository is created with the first of them, which is in use again if the release fails.
+   */
+  async addKey(oldPasswords: readonly string[]): Promise<void> {
+    const { settings } = this.#place;
+    const newPassword = settings.credentials.RESTIC_PASSWORD;
+    for (const RESTIC_PASSWORD of oldPasswords) {
+      const credentials = { ...settings.credentials, RESTIC_PASSWORD };
+      const old = new ClaimRepository({ ...this.#place, settings: { ...settings, credentials } });
+      if (!(await old.#acceptsPassword())) continue;
+      if (await this.#acceptsPassword()) return;
+      const call = { args: ["key", "add"], newPassword, timeoutMs: QUERY_TIMEOUT_MS };
+      this.#check("add a key to", await old.#run(call));
+      break;
+    }
+    await this.createIfMissing();
   }
 
   /** The oldest snapshot comes first. Empty if the repository does not exist. */
@@ -192,6 +211,16 @@ export class ClaimRepository {
       untrusted: { name: target, access: "rw" },
     });
     this.#check("restore from", result);
+  }
+
+  async #acceptsPassword(): Promise<boolean> {
+    try {
+      await this.createIfMissing();
+      return true;
+    } catch (error) {
+      if (errorText(error).includes("wrong password")) return false;
+      throw error;
+    }
   }
 
   async #readSnapshots(): Promise<readonly ResticSnapshot[]> {

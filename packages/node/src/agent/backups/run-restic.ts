@@ -28,6 +28,8 @@ export interface ResticPlace {
 export interface ResticCall {
   readonly args: readonly string[];
   readonly timeoutMs: number;
+  /** The password for `restic key add`. */
+  readonly newPassword?: string | undefined;
   /** restic is stopped as soon as its error output matches. */
   readonly stopsAt?: RegExp;
   /** A folder in `volumes` whose content comes from a pod or from a repository. */
@@ -72,7 +74,8 @@ export async function runRestic(place: ResticPlace, call: ResticCall): Promise<R
       return `${scratch}/${name}`;
     };
     const args = [...repositoryFlags(place, writeCredential), ...call.args];
-    const { untrusted } = call;
+    const { newPassword, untrusted } = call;
+    if (newPassword) args.push(`--new-password-file=${writeCredential("password", newPassword)}`);
     const command =
       untrusted && process.getuid?.() === 0
         ? ["unshare", "--mount", "sh", "-c", WITHOUT_LINKS, untrusted.name, untrusted.access]

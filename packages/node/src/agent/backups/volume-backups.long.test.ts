@@ -194,6 +194,12 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     expect([0, 1]).toContain(a - z);
   });
 
+  it("accept a new password beside the old one, only from someone who knows that", async () => {
+    await expect(openRepository("new").addKey(["wrong"])).rejects.toThrow("wrong password");
+    await openRepository("new").addKey(["wrong", "right"]);
+    expect(await openRepository("new").list()).toEqual(await openRepository("right").list());
+  });
+
   it("name a wrong password and a missing restic", async () => {
     await expect(openRepository("wrong").createIfMissing()).rejects.toThrow("wrong password");
     await expect(openRepository("right", backups).list()).rejects.toThrow(

@@ -43,6 +43,8 @@ type ClaimKey = { readonly namespace: string; readonly name: string };
 
 /** The interval at which the Secret and the claim are read again. */
 const POLL_MS = 30_000;
+/** A backup that is due during a release waits this long for the next pod, and for its dump. */
+const NEXT_POD_MS = 300_000;
 /** Each claim of a pod has its own worker, so that a hanging hook delays no other claim. */
 const WORKERS = Number.POSITIVE_INFINITY;
 /** The most restic processes for backups at once. Queries and restores of a user never wait for them. */
@@ -119,6 +121,10 @@ export class VolumeBackups {
     const either = AbortSignal.any([signal, this.#closing.signal]);
     const repository = this.#openRepository(key, parseBackupSettings(request.entries), either);
     if (request.action === "list") return { snapshots: await repository.list() };
+    if (request.action === "add-key") {
+      await repository.addKey(request.oldPasswords);
+      return {};
+    }
     const choice = { ...request, folder: this.#folderOf(request.volume) };
     return this.#mutex.run(keyText(key), () => stageRestore(repository, choice));
   }
@@ -149,8 +155,9 @@ export class VolumeBackups {
     this.#queue.addAfter(text, POLL_MS);
     await this.#mutex.run(text, async () => {
       const user = this.#userOf(key);
-      if (user) await backups.step(user, { isForced: false });
-      else this.#claims.delete(text);
+      if (!user) this.#claims.delete(text);
+      else if (user.pod || !this.#isBetweenPods(text))
+        await backups.step(user, { isForced: false });
     });
     const waitMs = (backups.nextAtMs ?? 0) - this.#dependencies.clock.wallMs();
     this.#queue.addAfter(text, waitMs > 0 ? Math.min(waitMs, POLL_MS) : POLL_MS);
@@ -178,6 +185,12 @@ export class VolumeBackups {
     const claim = this.#dependencies.claims.get(keyText({ namespace, name }));
     const user = users.find(({ dump }) => dump !== undefined) ?? users[0];
     return user ?? (claim && this.#idleUserOf(claim));
+  }
+
+  #isBetweenPods(text: string): boolean {
+    const { claims, clock } = this.#dependencies;
+    const unused = claims.get(text)?.status?.conditions?.find(({ type }) => type === "Unused");
+    return clock.wallMs() - Date.parse(unused?.lastTransitionTime ?? "") < NEXT_POD_MS;
   }
 
   #idleUserOf(claim: PersistentVolumeClaim): ClaimUser | undefined {
