@@ -3,7 +3,7 @@
  * the cluster at this address. They cannot use a loopback address, which leads to the pod itself.
  */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { BRIDGE_PREFIX } from "@sagong/node/runtime";
 import { recordedNetwork } from "../layout/cluster-record.js";
@@ -11,6 +11,7 @@ import { OWN_ADDRESS } from "../layout/network.js";
 
 /** The kernel allows 15 characters in the name of an interface. */
 const MARK_LENGTH = 7;
+const TRANSIT_TABLE = "inet sagong_no_transit";
 const FORWARDING = {
   ipv4: "/proc/sys/net/ipv4/ip_forward",
   ipv6: "/proc/sys/net/ipv6/conf/all/forwarding",
@@ -38,6 +39,23 @@ export async function removeClusterAddress(dataDir: string): Promise<void> {
   const { Nftables, runTool } = await import("@sagong/network/nftables");
   await new Nftables().run(`table inet ${table}\ndelete table inet ${table}\n`);
   await runTool("ip", ["link", "delete", link]);
+  await endForwarding();
+}
+
+/** Turns off the forwarding that clusters have turned on, unless a bridge or a cluster still needs it. */
+async function endForwarding(): Promise<void> {
+  const { Nftables, runTool } = await import("@sagong/network/nftables");
+  const bridges = await runTool("ip", ["link", "show", "type", "bridge"]);
+  if (bridges !== "" || Object.keys(networkInterfaces()).some(isClusterLink)) return;
+  if (!(await runTool("nft", ["list", "tables"])).includes(TRANSIT_TABLE)) return;
+  const rules = await runTool("nft", [`list table ${TRANSIT_TABLE}`]);
+  for (const [family, path] of Object.entries(FORWARDING))
+    if (rules.includes(`nfproto ${family}`)) writeFileSync(path, "0");
+  await new Nftables().run(`delete table ${TRANSIT_TABLE}\n`);
+}
+
+function isClusterLink(name: string): boolean {
+  return name.startsWith(BRIDGE_PREFIX) || name.startsWith("sagong-");
 }
 
 /**
@@ -59,19 +77,17 @@ function strangerRules(table: string, addresses: readonly string[]): string {
 
 /**
  * Pods need forwarding, which the CNI plug-ins turn on for the whole machine. A machine that did not
- * forward must not become a router for its neighbours. Like that setting, the rules stay until a reboot.
+ * forward must not become a router for its neighbours.
  */
 function transitRules(): string {
   const families = Object.entries(FORWARDING).filter(
     ([, path]) => existsSync(path) && readFileSync(path, "utf8").trim() === "0",
   );
   const rules = Object.keys(networkInterfaces())
-    .filter(
-      (name) => name !== "lo" && !name.startsWith(BRIDGE_PREFIX) && !name.startsWith("sagong-"),
-    )
+    .filter((name) => name !== "lo" && !isClusterLink(name))
     .flatMap((name) => families.map(([family]) => `iifname "${name}" meta nfproto ${family} drop`));
   if (rules.length === 0) return "";
-  return `table inet sagong_no_transit {
+  return `table ${TRANSIT_TABLE} {
   chain forward {
     type filter hook forward priority filter
     ct state established,related accept
