@@ -23,4 +23,17 @@ export const CORRECTIONS: readonly Correction[] = [
     changes: ["sagong node --network default is gone", "sagong start --network default is gone"],
     why: "Containers on the machine's network were open to other computers, and ignored network policies.",
   },
+  {
+    part: "commands",
+    changes: [
+      "sagong init --backup-every default is gone",
+      "sagong join --backup-every default is gone",
+    ],
+    why: "A new cluster had no backups.",
+  },
+  {
+    part: "commands",
+    changes: ["sagong port-forward --address default is gone"],
+    why: "A forwarded port was open to all accounts of the machine.",
+  },
 ];
