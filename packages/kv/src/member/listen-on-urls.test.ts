@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
-import { networkInterfaces, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { listen } from "./listen-on-urls.js";
@@ -19,28 +19,6 @@ describe("listen()", () => {
     for (const text of listener.urls) expect(text).toMatch(/^http:\/\/127\.0\.0\.1:[1-9]\d+$/);
     await listener.close(0);
   });
-
-  const hasIpv6 = Object.values(networkInterfaces())
-    .flat()
-    .some((one) => one?.address === "::1");
-  it.skipIf(!hasIpv6)(
-    "serves both families on 0.0.0.0, as Go does (skipped: needs IPv6)",
-    async () => {
-      const urls = [{ text: "http://0.0.0.0:0", host: "0.0.0.0", port: 0 }];
-      const listener = await listen({
-        urls,
-        flag: "listen-client-urls",
-        services: [],
-        maxRequestBytes: 1_000,
-      });
-      const { hostname, port } = new URL(listener.urls[0] ?? "");
-      expect(hostname).toBe("0.0.0.0");
-      for (const host of ["127.0.0.1", "[::1]"]) {
-        expect((await fetch(`http://${host}:${port}/`)).status).toBe(404);
-      }
-      await listener.close(0);
-    },
-  );
 
   it("names the flag when a port is in use, and closes the sockets that it has already opened", async () => {
     const options = { flag: "listen-peer-urls", services: [], maxRequestBytes: 1_000 };

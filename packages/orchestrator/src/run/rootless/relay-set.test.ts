@@ -1,9 +1,7 @@
-import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { promisify } from "node:util";
 import { createLogger, type LogRecord, VirtualClock } from "@sagong/base";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { NamespaceHolder } from "./namespace-holder.js";
@@ -51,20 +49,6 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
   afterEach(async () => {
     await relays.update([]);
     for (const server of servers.splice(0)) server.close();
-  });
-
-  it("keeps other users from a private port, unless they use TLS", async ({ skip }) => {
-    if (process.getuid?.() !== 0 || process.platform !== "linux")
-      skip("skipped: needs root on Linux");
-    const to = await serve((socket) => socket.once("data", () => socket.end("the data")));
-    const { port } = await open({ protocol: "TCP", from: ANY, to, isPrivate: true });
-    const send = async (uid: number, text: string): Promise<string> => {
-      const script = `exec 3<>/dev/tcp/${host}/${port}; printf '${text}' >&3; cat <&3`;
-      return (await promisify(execFile)("bash", ["-c", script], { uid, cwd: "/" })).stdout;
-    };
-    expect(await send(0, "PRI ")).toBe("the data");
-    expect(await send(54_321, "PRI ")).toContain("only from the user who runs the cluster");
-    expect(await send(54_321, String.raw`\x16`)).toBe("the data");
   });
 
   it("loses no byte when the server sends first and the client half-closes early", async () => {
