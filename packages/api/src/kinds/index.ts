@@ -42,6 +42,7 @@ export { RESOURCE_QUOTA } from "./core/resource-quota.js";
 export { SERVICE, serviceKind } from "./core/service.js";
 export { SERVICE_ACCOUNT } from "./core/service-account.js";
 export {
+  findInternalAnnotation,
   hasClusterIp,
   hasHealthCheck,
   hasNodePorts,

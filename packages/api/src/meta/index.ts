@@ -14,6 +14,7 @@ export {
   rangeHolds,
   rangeText,
 } from "./ip-range.js";
+export { isPrivateIp } from "./is-private-ip.js";
 export {
   dnsLabelError,
   dnsSubdomainError,

@@ -173,3 +173,10 @@ it("an ExternalName service may keep node ports", () => {
   };
   expect(serviceErrors(spec)).toEqual([]);
 });
+
+it("a service with an internal load balancer is told that its node ports stay closed", () => {
+  const metadata = { annotations: { "networking.gke.io/load-balancer-type": "Internal" } };
+  expect(SERVICE.warnings?.({ metadata, spec: { type } }, undefined)).toEqual([
+    expect.stringMatching(/load-balancer-type]: the node ports .* remove the annotation$/),
+  ]);
+});

@@ -44,3 +44,17 @@ export function sourceRangesOf({ metadata, spec }: Service): readonly string[] {
     range.trim(),
   );
 }
+
+/** Returns the key of the annotation that makes the built-in load balancer of a service internal. */
+export function findInternalAnnotation({ metadata, spec }: Service): string | undefined {
+  if (spec?.type !== "LoadBalancer" || spec.loadBalancerClass !== undefined) return undefined;
+  return Object.entries(metadata.annotations ?? {}).find(isInternalAnnotation)?.[0];
+}
+
+/** Whether a cloud would keep the load balancer off the internet. Each cloud has its own keys. */
+export function isInternalAnnotation([key, value]: readonly [string, unknown]): boolean {
+  if (!/load-?balancer/.test(key)) return false;
+  return /internal|private$|disable-public/.test(key)
+    ? !/^(?:false)?$/i.test(String(value))
+    : !key.endsWith("name") && /^(?:internal|intranet|private)$/i.test(String(value));
+}

@@ -15,6 +15,7 @@ import {
   validateServiceUpdate,
   validateSourceRangesAnnotation,
 } from "./service-rules.js";
+import { findInternalAnnotation } from "./service-types.js";
 import { prepareServiceUpdate } from "./service-update.js";
 
 /** Creates the Service kind for a cluster with these service IP ranges. */
@@ -52,7 +53,11 @@ const KIND: Omit<KindDefinition<Service>, "storage" | "strategy" | "rules"> = {
   verbs: COLLECTION_VERBS,
   subresources: [proxySubresource(SERVICES), statusSubresource(SERVICES)],
   defaults: applyServiceDefaults,
-  warnings: (service) => [...serviceWarnings(service), ...addressWarnings(service)],
+  warnings: (service) => [
+    ...serviceWarnings(service),
+    ...addressWarnings(service),
+    ...internalWarnings(service),
+  ],
   statusWarnings: loadBalancerWarnings,
   columns: [
     NAME,
@@ -114,6 +119,14 @@ function serviceWarnings({ metadata, spec = {} }: Service): string[] {
     ],
   ];
   return ignored.flatMap(([isSo, text]) => (isSo ? text : []));
+}
+
+function internalWarnings(service: Service): string[] {
+  const key = findInternalAnnotation(service);
+  if (key === undefined) return [];
+  return [
+    `metadata.annotations[${key}]: the node ports of an internal load balancer stay closed; to open them, remove the annotation`,
+  ];
 }
 
 function addressWarnings({ spec = {} }: Service): string[] {

@@ -55,6 +55,7 @@ describe("unappliedWarnings()", () => {
   });
   const BALANCER = { type: "LoadBalancer" };
   const INTERNAL = "service.beta.kubernetes.io/aws-load-balancer-internal";
+  const CLOUD = "service.beta.kubernetes.io/aws-load-balancer-name";
   const LOCAL = { provisioner: "sagong.dev/local" };
   const options = { mountOptions: ["noatime"] };
 
@@ -70,7 +71,7 @@ describe("unappliedWarnings()", () => {
       ["spec.template.metadata.annotations[kubernetes.io/egress-bandwidth]"],
       { spec: { template: annotated("kubernetes.io/egress-bandwidth") } },
     ],
-    ["core.v1.Service", [`metadata.annotations[${INTERNAL}]`], annotated(INTERNAL, BALANCER)],
+    ["core.v1.Service", [`metadata.annotations[${CLOUD}]`], annotated(CLOUD, BALANCER)],
     [
       "apps.v1.StatefulSet",
       ["spec.volumeClaimTemplates[0].spec.volumeAttributesClassName"],
@@ -108,8 +109,9 @@ describe("unappliedWarnings()", () => {
 
   it.each<readonly [type: string, object: object]>([
     ["apps.v1.Deployment", withMedium("Memory")],
-    ["core.v1.Service", annotated(INTERNAL, { type: "ClusterIP" })],
-    ["core.v1.Service", annotated(INTERNAL, { ...BALANCER, loadBalancerClass: "example.com/a" })],
+    ["core.v1.Service", annotated(INTERNAL, BALANCER)],
+    ["core.v1.Service", annotated(CLOUD, { type: "ClusterIP" })],
+    ["core.v1.Service", annotated(CLOUD, { ...BALANCER, loadBalancerClass: "example.com/a" })],
     [
       "core.v1.Service",
       annotated("service.beta.kubernetes.io/load-balancer-source-ranges", BALANCER),

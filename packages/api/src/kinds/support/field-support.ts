@@ -350,7 +350,7 @@ export const FIELD_SUPPORT: Readonly<Record<string, TypeSupport>> = {
       (annotation) => ({
         annotation,
         by: "warning",
-        why: "the built-in load balancer ignores the settings of clouds",
+        why: "the built-in load balancer ignores the settings of clouds, except whether it is internal",
         when: ({ spec }) => usesBuiltInBalancer(spec as Tree), // A valid service has a spec.
       }),
     ),

@@ -3,6 +3,7 @@ import { isRecord } from "@sagong/base";
 import type { Tree } from "../../codec/json-tree.js";
 import type { Schema } from "../../schema/schema.js";
 import { mapTypes, pathText } from "../../types/map-types.js";
+import { isInternalAnnotation } from "../core/service-types.js";
 import { APPLIED_ANNOTATIONS, FIELD_SUPPORT, type ReportedFields } from "./field-support.js";
 
 const WARNED: ReadonlyMap<string, readonly ReportedFields[]> = new Map(
@@ -42,7 +43,9 @@ function findSetFields({ fields, annotation = "", when }: ReportedFields, owner:
 
 function findAnnotations(pattern: string, metadata: unknown): string[] {
   const annotations = isRecord(metadata) ? metadata["annotations"] : undefined;
-  return Object.keys(annotations ?? {})
+  return Object.entries(annotations ?? {})
+    .filter((entry) => !isInternalAnnotation(entry))
+    .map(([key]) => key)
     .filter((key) => (pattern.endsWith("/") ? key.startsWith(pattern) : key === pattern))
     .filter((key) => !APPLIED_ANNOTATIONS.includes(key));
 }

@@ -228,3 +228,46 @@ it("planService() takes source ranges from the old annotation, unless the field 
   expect(rangesOf({})).toEqual(["10.0.0.0/8", "172.16.0.0/12"]);
   expect(rangesOf({ loadBalancerSourceRanges: ["10.1.0.0/16"] })).toEqual(["10.1.0.0/16"]);
 });
+
+describe("planService() with a cloud's annotation", () => {
+  const AWS = "service.beta.kubernetes.io/aws-load-balancer";
+  const ingress = ["198.18.0.1", "203.0.113.1"].map((ip) => ({ ip }));
+  const open = [30_080, 30_081, "198.18.0.1", "203.0.113.1"];
+
+  function frontsOf(key: string, value: string, more: Partial<Spec> = {}): readonly unknown[] {
+    const ports = [{ port: 80, nodePort: 30_080 }];
+    const local = { externalTrafficPolicy: "Local", healthCheckNodePort: 30_081 };
+    const rest = {
+      metadata: { annotations: { [key]: value } },
+      status: { loadBalancer: { ingress } },
+    };
+    const balancer = service({ type: "LoadBalancer", ports, ...local, ...more }, rest);
+    const { rules, healthCheck } = planService(balancer, [], NODE);
+    return rules.flatMap((rule) => [rule.nodePort, healthCheck?.port, ...rule.loadBalancerIps]);
+  }
+
+  it.each([
+    [`${AWS}-internal`, "true"],
+    [`${AWS}-internal`, "0.0.0.0/0"],
+    [`${AWS}-scheme`, "internal"],
+    ["networking.gke.io/load-balancer-type", "Internal"],
+    ["service.beta.kubernetes.io/openstack-internal-load-balancer", "true"],
+    ["service.beta.kubernetes.io/alibaba-cloud-loadbalancer-address-type", "intranet"],
+    ["load-balancer.hetzner.cloud/disable-public-network", "true"],
+  ])("answers only at private addresses with %s=%s", (key, value) => {
+    expect(frontsOf(key, value)).toEqual([undefined, undefined, "198.18.0.1"]);
+  });
+
+  it.each([
+    [`${AWS}-internal`, "false"],
+    [`${AWS}-scheme`, "internet-facing"],
+    [`${AWS}-name`, "internal"],
+    ["example.com/team", "internal"],
+  ])("stays open with %s=%s", (key, value) => {
+    expect(frontsOf(key, value)).toEqual(open);
+  });
+
+  it("leaves the node ports to the load balancer of another class", () => {
+    expect(frontsOf(`${AWS}-internal`, "true", { loadBalancerClass: "a.b/c" })).toEqual(open);
+  });
+});

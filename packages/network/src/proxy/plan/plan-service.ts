@@ -6,10 +6,16 @@
 import { ALL_PORTS, ON_DEMAND } from "@sagong/api/extensions";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { hasHealthCheck, type ServiceSpec, sourceRangesOf } from "@sagong/api/kinds";
+import {
+  findInternalAnnotation,
+  hasHealthCheck,
+  type ServiceSpec,
+  sourceRangesOf,
+} from "@sagong/api/kinds";
 import {
   type IpFamily,
   ipText,
+  isPrivateIp,
   parseIp,
   parseRange,
   rangeHolds,
@@ -48,6 +54,8 @@ export function planService(
   const isOnDemand = metadata.annotations?.[ON_DEMAND] !== undefined;
   // The endpoint of an on-demand service is a port of the node, whose other ports must stay closed.
   const hasAllPorts = metadata.annotations?.[ALL_PORTS] === "true" && !isOnDemand;
+  // Node ports answer at all addresses of a node, including its public ones.
+  const isInternal = findInternalAnnotation({ metadata, spec }) !== undefined;
   const rules: ServiceRule[] = [];
   const local = new Map<IpFamily, Set<string>>();
   // Headless services have no cluster IP and therefore no family here.
@@ -56,7 +64,7 @@ export function planService(
     return clusterIp === undefined ? [] : [{ family, clusterIp }];
   });
   for (const { family, clusterIp } of families) {
-    const addresses = addressesOf({ metadata, spec, status }, { family, node });
+    const addresses = addressesOf({ metadata, spec, status }, { family, node, isInternal });
     const ready = new Set<string>();
     local.set(family, ready);
     for (const [index, port] of (spec.ports ?? []).entries()) {
@@ -74,7 +82,7 @@ export function planService(
         port: port.port,
         clusterIp,
         ...addresses,
-        nodePort: port.nodePort === 0 ? undefined : port.nodePort,
+        nodePort: port.nodePort === 0 || isInternal ? undefined : port.nodePort,
         affinitySeconds: affinityOf(spec),
         isOnDemand,
         ...(hasAllPorts && index === 0 ? { coversAllPorts: true } : {}),
@@ -82,7 +90,7 @@ export function planService(
       });
     }
   }
-  const port = spec.healthCheckNodePort ?? 0;
+  const port = isInternal ? 0 : (spec.healthCheckNodePort ?? 0);
   const [first] = local.values();
   return {
     rules,
@@ -106,14 +114,19 @@ function affinityOf({ sessionAffinity, sessionAffinityConfig }: ServiceSpec): nu
 
 function addressesOf(
   service: Service,
-  { family, node }: { readonly family: IpFamily; readonly node: ProxyNode },
+  {
+    family,
+    node,
+    isInternal,
+  }: { readonly family: IpFamily; readonly node: ProxyNode; readonly isInternal: boolean },
 ): Pick<ServiceRule, "externalIps" | "loadBalancerIps" | "sourceRanges"> {
   const { spec, status } = service;
   // With `ipMode: Proxy` the load balancer must receive all packets, because it modifies them
   // (KEP-1860).
   const loadBalancerIps = (status?.loadBalancer?.ingress ?? [])
     .filter(({ ipMode = "VIP" }) => ipMode === "VIP")
-    .flatMap(({ ip }) => canonicalIp(ip, family) ?? []);
+    .flatMap(({ ip }) => canonicalIp(ip, family) ?? [])
+    .filter((ip) => !isInternal || isPrivateIp(ip));
   const ranges = sourceRangesOf(service)
     .flatMap((text) => parseRange(text) ?? [])
     .filter(({ address }) => address.family === family);
