@@ -117,6 +117,7 @@ describe("unappliedWarnings()", () => {
       annotated("service.beta.kubernetes.io/load-balancer-source-ranges", BALANCER),
     ],
     ["core.v1.PersistentVolume", { spec: { ...options, local: { path: "/dev/sdb" } } }],
+    ["core.v1.PersistentVolume", { spec: { mountOptions: ["ro"], local: { path: "/a" } } }],
     ["storage.v1.StorageClass", { provisioner: "disks.example.com", ...options }],
     ["storage.v1.StorageClass", { provisioner: "kubernetes.io/no-provisioner" }],
     ["storage.v1.CSIDriver", { spec: { storageCapacity: false } }],

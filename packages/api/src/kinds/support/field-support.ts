@@ -270,8 +270,11 @@ export const FIELD_SUPPORT: Readonly<Record<string, TypeSupport>> = {
       {
         fields: "mountOptions",
         by: "warning",
-        why: "a folder of the node is mounted without options, unlike a device",
-        when: ({ local }) => isRecord(local) && !String(local["path"]).startsWith("/dev/"),
+        why: "a folder takes only `ro` and `rw`, and pods do not start with a protection such as `noexec`",
+        when: ({ local, mountOptions }) =>
+          isRecord(local) &&
+          !String(local["path"]).startsWith("/dev/") &&
+          !/^(?:r[ow],?)*$/.test(String(mountOptions)),
       },
       {
         fields: "persistentVolumeReclaimPolicy",

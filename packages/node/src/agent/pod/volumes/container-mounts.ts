@@ -9,7 +9,8 @@ import { openAnonymousVolume } from "../../runtime/anonymous-volume.js";
 import type { Device, Mount } from "../../runtime/model/container-config.js";
 import { readContainerAnnotation } from "../read-annotation.js";
 import { anonymousVolumesFolder } from "./anonymous-volumes.js";
-import { type MountSource, mountSource } from "./prepare-volumes.js";
+import { isReadOnlyLink } from "./persistent-volume.js";
+import { type MountSource, mountSource, volumeDir } from "./prepare-volumes.js";
 import { hasSecrets, isInMemory } from "./secret-volume.js";
 import { bindSubPath } from "./sub-path.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
@@ -33,7 +34,7 @@ export async function containerMounts(
   for (const [i, mount] of volumeMounts.entries()) {
     const volume = volumeOf(context, mount.name);
     const subPath = mount.subPathExpr === undefined ? mount.subPath : expand(mount.subPathExpr);
-    const readOnly = (mount.readOnly ?? false) || isReadOnly(volume);
+    const readOnly = (mount.readOnly ?? false) || isReadOnly(context, volume);
     const isKept = folder !== undefined && volume.emptyDir && !volume.emptyDir.medium && !subPath;
     const source = mountSource(context, volume, subPath);
     const whole = isKept ? openAnonymousVolume(folder, mount.mountPath) : source.path;
@@ -61,7 +62,7 @@ function pathsFilledFromImage(container: Container, context: VolumeContext): Rea
     const paths = parseCopyFromImage(text);
     const writable = new Set(
       (container.volumeMounts ?? [])
-        .filter(({ name }) => !isReadOnly(volumeOf(context, name)))
+        .filter(({ name }) => !isReadOnly(context, volumeOf(context, name)))
         .map(({ mountPath }) => mountPath),
     );
     const other = paths.find((path) => !writable.has(path));
@@ -100,7 +101,7 @@ export function containerDevices(
 ): readonly Device[] {
   return volumeDevices.map(({ name, devicePath: containerPath }) => {
     const volume = volumeOf(context, name);
-    const permissions = isReadOnly(volume) ? "r" : "mrw";
+    const permissions = isReadOnly(context, volume) ? "r" : "mrw";
     const { path: hostPath } = mountSource(context, volume, undefined);
     return { containerPath, hostPath, permissions };
   });
@@ -122,11 +123,12 @@ export function isAgentWrittenVolume({
   return [configMap, secret, downwardAPI, projected].some((source) => source !== undefined);
 }
 
-function isReadOnly(volume: Volume): boolean {
+function isReadOnly(context: VolumeContext, volume: Volume): boolean {
   const { image, csi, persistentVolumeClaim } = volume;
   return (
     isAgentWrittenVolume(volume) ||
     image !== undefined ||
+    isReadOnlyLink(volumeDir(context, volume)) ||
     (csi?.readOnly ?? persistentVolumeClaim?.readOnly ?? false)
   );
 }

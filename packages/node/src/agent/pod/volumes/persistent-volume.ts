@@ -2,7 +2,15 @@
  * Persistent volumes: the pod's folder contains a link to the place where the claim's volume is
  * stored or mounted.
  */
-import { existsSync, readlinkSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
@@ -16,6 +24,8 @@ import { type VolumeContext, VolumeError } from "./volume-context.js";
 
 /** Folder among a pod's volumes with the mounts of local block devices. */
 const DEVICES_FOLDER = "kubernetes.io~local-volume";
+/** Mount options that restrict a folder, and that the mounts of containers cannot have. */
+const PROTECTIONS = /^(?:no(?:exec|suid|dev|symfollow)$|\w*context=)/;
 
 export interface ClaimMount {
   readonly claimName: string;
@@ -57,6 +67,16 @@ function isFinal(path: string): boolean {
   return !path.includes("/kubernetes.io~csi/") && !path.includes(`/${DEVICES_FOLDER}/`);
 }
 
+/** Whether the linked folder has the mount option `ro`. */
+export function isReadOnlyLink(link: string): boolean {
+  return existsSync(readOnlyMarker(link));
+}
+
+/** A file, because a restarted agent does not read the volume again. Volume names have no dots. */
+function readOnlyMarker(link: string): string {
+  return `${link}.ro`;
+}
+
 export function setLink(link: string, path: string): void {
   if (existsSync(link) && readlinkSync(link) === path) return;
   rmSync(link, { force: true }); // The old link may point to a path that no longer exists.
@@ -71,6 +91,7 @@ async function resolveVolumePath(
   const { metadata, spec = {} } = volume;
   const { name } = metadata;
   if (spec.hostPath) {
+    applyFolderOptions(volume, link);
     prepareHostPath(spec.hostPath);
     return spec.hostPath.path; // Owners are not changed, as in a hostPath volume.
   }
@@ -101,9 +122,26 @@ async function resolveVolumePath(
     return target;
   }
   if (!stats?.isDirectory()) throw new VolumeError(wrongPathText(name, path, "directory"));
+  applyFolderOptions(volume, link);
   // The volume's path may be a link, and applyFsGroup follows none.
-  if (group && !isReadOnly) applyFsGroup(realpathSync(path), { ...group, isReadOnly: false });
+  if (group && !isReadOnly && !isReadOnlyLink(link))
+    applyFsGroup(realpathSync(path), { ...group, isReadOnly: false });
   return path;
+}
+
+/** Records `ro` for the mounts of containers. Throws `VolumeError` for other protections. */
+function applyFolderOptions(volume: Stored<PersistentVolume>, link: string): void {
+  const options = mountOptionsOf(volume).flatMap((one) =>
+    one.split(",").map((word) => word.trim()),
+  );
+  const refused = options.find((option) => PROTECTIONS.test(option));
+  if (refused !== undefined)
+    throw new VolumeError(
+      `persistentvolume "${volume.metadata.name}": this node cannot enforce "${refused}" for a folder: remove it from mountOptions, or use a block device`,
+    );
+  if (options.lastIndexOf("ro") > options.lastIndexOf("rw"))
+    writeFileSync(readOnlyMarker(link), "");
+  else rmSync(readOnlyMarker(link), { force: true });
 }
 
 function hasObjectField(spec: object, key: string): boolean {
