@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { DoctorChecks, readTarget } from "@sagong/apps/doctor";
 import { realClock } from "@sagong/base/real";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "@sagong/base/terminal";
-import { findingsJson, findingsText, isProblem, summaryText } from "@sagong/insight/doctor";
+import { findingsJson, findingsText, hasPassed, summaryText } from "@sagong/insight/doctor";
 import { parseEndpoint } from "@sagong/node/images";
 import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
@@ -26,7 +26,7 @@ interface Flags extends RuntimeFlags, ReportFlags {
 }
 
 const EXAMPLES = `
-The exit code is 1 if there is a problem, and 0 otherwise. Warnings do not count.
+The exit code is 1 if there is a problem, or if a check could not run. Warnings do not count.
 
 Examples:
   sagong doctor
@@ -55,7 +55,7 @@ export async function doctorCommand(args: readonly string[], io: Io): Promise<nu
   if (io.signal.aborted) return EXIT_FAILURE;
   if (flags.output === "json") io.out(findingsJson(findings));
   else io.out(`${findingsText(findings, io.env, io.style)}\n${summaryText(findings, io.style)}`);
-  return findings.some(isProblem) ? EXIT_FAILURE : EXIT_OK;
+  return hasPassed(findings) ? EXIT_OK : EXIT_FAILURE;
 }
 
 function declareFlags(io: Io): Program {

@@ -53,3 +53,9 @@ it('summaryText() does not say "No problem" if a check could not run', () => {
     "1 check could not run, 1 check skipped.\n",
   );
 });
+
+it("findingsJson() is not ok if a check could not run", () => {
+  expect(JSON.parse(findingsJson([untriedFinding("dns", "")]))).toMatchObject({ ok: false });
+  const harmless = [skippedFinding("dns", ""), warningFinding("dns", "", "")];
+  expect(JSON.parse(findingsJson(harmless))).toMatchObject({ ok: true });
+});

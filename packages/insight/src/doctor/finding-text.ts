@@ -7,7 +7,7 @@ import {
   type Style,
   type StyleName,
 } from "@sagong/base/terminal";
-import { type Finding, isProblem } from "./finding.js";
+import { type Finding, hasPassed } from "./finding.js";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -59,6 +59,6 @@ export function summaryText(findings: readonly Finding[], style: Style = PLAIN):
 }
 
 export function findingsJson(findings: readonly Finding[]): string {
-  const text = JSON.stringify({ ok: !findings.some(isProblem), findings }, undefined, 2);
+  const text = JSON.stringify({ ok: hasPassed(findings), findings }, undefined, 2);
   return `${escapeText(text)}\n`;
 }

@@ -69,6 +69,11 @@ export function isProblem({ level }: Finding): boolean {
   return level === "problem";
 }
 
+/** Whether every check that applies has run, and none has found a problem. */
+export function hasPassed(findings: readonly Finding[]): boolean {
+  return !findings.some((finding) => isProblem(finding) || "couldNotRun" in finding);
+}
+
 /** Rewrites a command that needs root so that this user can type it. */
 export function withSudoIfNeeded(
   command: string,

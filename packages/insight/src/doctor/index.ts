@@ -12,6 +12,7 @@ export { diagnoseDisk, type DiskFacts } from "./disk.js";
 export {
   type Check,
   type Finding,
+  hasPassed,
   isProblem,
   commandFor,
   problemFinding,
