@@ -62,8 +62,6 @@ async function openCluster(
   requirePodNetwork(options);
   const cluster = ContainerCluster.open(dataDir, engine, context);
   const isOwn = !(await cluster.isRunning());
-  if (!isOwn && options.hostProcesses === "never")
-    context.progress.say("The cluster already runs, so it keeps --host-processes of its start.");
   const start = async () => {
     const { members } = cluster;
     const portOffset =
@@ -78,7 +76,7 @@ async function openCluster(
     ];
     return cluster.start({ ...options, members: members ?? 1, portOffset, folders, startArgs });
   };
-  await (isOwn ? start() : cluster.ready());
+  await (isOwn ? start() : cluster.ready(options));
   return {
     isOwn,
     shareImage: (image, around) => shareImage(cluster, image, around),

@@ -19,7 +19,11 @@ import {
   readContainerNetwork,
   userAddressFilter,
 } from "@sagong/orchestrator/in-container";
-import { waitForClusterReady, recordedMembers } from "@sagong/orchestrator/parts";
+import {
+  ignoredFlagsWarning,
+  waitForClusterReady,
+  recordedMembers,
+} from "@sagong/orchestrator/parts";
 import { runForegroundCommand } from "../cluster/run-cluster.js";
 import { startCommand } from "./start.js";
 
@@ -77,7 +81,10 @@ async function waitForClusterAccess({ signal }: Io): Promise<ClusterAccess> {
   const storeFiles = Object.fromEntries(
     STORE_FILES.map((name) => [name, readFileSync(join(storePkiDir, name), "utf8")]),
   );
-  return { members, ca, pair: { cert, key }, storeFiles };
+  const forbidsHostProcesses = !ignoredFlagsWarning(INNER_DATA_DIR, {
+    "--host-processes": "never",
+  });
+  return { members, ca, pair: { cert, key }, storeFiles, forbidsHostProcesses };
 }
 
 /** Digests by name. */

@@ -71,6 +71,7 @@ describe("sagong start --in docker", () => {
     expect(readFileSync(join(dataDir, "kubeconfig"), "utf8")).toContain("https://127.0.0.1:6459");
 
     expect((await start()).out).toContain("already runs in the container");
+    expect((await start("--host-processes=never")).err).toContain("never has no effect");
     expect((await type(stopCommand)).err).toContain("Stopping the container");
     expect((await type(stopCommand)).out).toContain("No cluster runs");
     expect(await type(startCommand, "-d")).toMatchObject({ code: 0 });

@@ -34,7 +34,12 @@ const OUTER_FLAGS = [
 
 export async function startInContainer(start: StartInContainerOptions, io: Io): Promise<void> {
   const { program, dataDir, detach } = start;
-  const flags = program.opts<{ network?: string; advertiseAddress?: string; members?: number }>();
+  const flags = program.opts<{
+    network?: string;
+    advertiseAddress?: string;
+    members?: number;
+    hostProcesses?: string;
+  }>();
   requirePodNetwork(flags);
   const progress = new Progress(io, realClock());
   const cluster = ContainerCluster.open(dataDir, start.engine, { io, progress });
@@ -42,7 +47,7 @@ export async function startInContainer(start: StartInContainerOptions, io: Io): 
   if (await cluster.isRunning()) {
     const runs = `The cluster in ${dataDir} already runs in ${place}`;
     if (!detach) throw new ClusterError(`${runs}; stop it first with \`sagong stop\``);
-    const layout = await cluster.ready();
+    const layout = await cluster.ready(flags);
     return io.out(
       `${runs}, with the flags of its start.\n${startSummary(layout, cluster, start, io)}`,
     );

@@ -151,8 +151,13 @@ export class ContainerCluster {
     });
   }
 
-  /** Waits for the cluster of the running container, and writes the files for clients on this machine. */
-  async ready(): Promise<ClusterLayout> {
+  /**
+   * Waits for the cluster of the running container, and writes the files for clients on this machine.
+   * Rejects with `ClusterError` if `hostProcesses` is `never`, and the cluster runs without that.
+   */
+  async ready(
+    wanted: { readonly hostProcesses?: string | undefined } = {},
+  ): Promise<ClusterLayout> {
     const { io, progress } = this.#context;
     const answer = await this.runSagong(["container-node", "access"], io).catch(
       async (cause: unknown) => {
@@ -162,7 +167,12 @@ export class ContainerCluster {
           : new ClusterError(await this.#readStartError(), { cause });
       },
     );
-    const { members, ca, pair, storeFiles } = JSON.parse(answer) as ClusterAccess; // Sagong has written this JSON.
+    const told = JSON.parse(answer) as ClusterAccess; // Sagong has written this JSON.
+    const { members, ca, pair, storeFiles, forbidsHostProcesses } = told;
+    if (wanted.hostProcesses === "never" && !forbidsHostProcesses)
+      throw new ClusterError(
+        "The cluster already runs, so --host-processes never has no effect. To use it, stop the cluster first with `sagong stop`.",
+      );
     const { portOffset = 0 } = this.#record;
     const layout = containerLayout({ dataDir: this.#dataDir, members, portOffset });
     const access = { server: layout.apiUrl, ca, user: "kubernetes-admin", pair };

@@ -7,4 +7,6 @@ export interface ClusterAccess {
   readonly pair: { readonly cert: string; readonly key: string };
   /** Files of the store's administrator, by name. */
   readonly storeFiles: Readonly<Record<string, string>>;
+  /** Whether the cluster has `--host-processes=never`. Containers of 0.3.0 do not say. */
+  readonly forbidsHostProcesses?: boolean;
 }
