@@ -8,6 +8,14 @@ export interface LabelSelection {
   readonly matches: LabelMatcher;
 }
 
+/** Throws a `TypeError` if the option is there without a value, as with a missing field of a spec. */
+export function checkSelectorOption(caller: string, options: object): void {
+  if (!("labelSelector" in options) || options.labelSelector !== undefined) return;
+  throw new TypeError(
+    `${caller}: labelSelector is undefined, expected a value. To select everything, omit the option`,
+  );
+}
+
 /** No selector selects everything. Throws a `TypeError` that begins with `caller`. */
 export function labelSelection(
   caller: string,

@@ -156,9 +156,21 @@ describe("watches", () => {
         await list("ConfigMap", { labelSelector: { app: "web" } as object });
       },
     ],
+    [
+      "list(): labelSelector is undefined, expected a value. To select everything, omit the option",
+      async (_site, { list }) => void (await list("ConfigMap", { labelSelector: undefined })),
+    ],
   ])("fails with: %s", async (message, reconcile) => {
     const started = await start({ watches: ["ConfigMap"], reconcile });
     expect(started.failures().join()).toContain(message);
+  });
+
+  it("refuses a watch whose selector is undefined", () => {
+    expect(() => watch("Secret", { labelSelector: undefined })).toThrow(
+      new TypeError(
+        "watch(): labelSelector is undefined, expected a value. To select everything, omit the option",
+      ),
+    );
   });
 });
 

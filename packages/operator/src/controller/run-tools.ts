@@ -6,7 +6,7 @@ import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import { readinessOf } from "@sagong/client/objects";
 import type { ListOptions, Owned, ToolsWithList } from "./controller.js";
-import { labelSelection } from "./label-selection.js";
+import { checkSelectorOption, labelSelection } from "./label-selection.js";
 import type { ReportedCondition } from "./next-status.js";
 import { type KnownKind, type OtherKind, resourceOf } from "./owned-kinds.js";
 import type { OwnedObjects, Wanted } from "./owned-objects.js";
@@ -79,8 +79,10 @@ export class RunTools implements ToolsWithList {
 
   readonly list = async (
     kind: KnownKind | OtherKind,
-    { labelSelector, namespace, allNamespaces = false }: ListOptions = {},
+    options: ListOptions = {},
   ): Promise<never> => {
+    checkSelectorOption("list()", options);
+    const { labelSelector, namespace, allNamespaces = false } = options;
     const { watched, object } = this.#options;
     const resource = resourceOf(kind);
     const asked = namespace ?? (allNamespaces ? undefined : object.metadata.namespace);

@@ -1,6 +1,7 @@
 /** The entries of a controller's `watches`. */
 import type { KubeObject, Stored } from "@sagong/api";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { checkSelectorOption } from "./label-selection.js";
 import type { KnownKind, KnownKinds, OtherKind } from "./owned-kinds.js";
 
 /** The type of a kind's objects, as the API server returns them. */
@@ -36,6 +37,7 @@ export function watch<K extends KnownKind | OtherKind>(
   kind: K,
   options: WatchOptions<ObjectOfKind<K>>,
 ): Watch {
+  checkSelectorOption("watch()", options);
   return { ...(options as WatchOptions), watched: kind }; // `map` only gets objects of this kind.
 }
 
