@@ -48,6 +48,7 @@ export { stringOrEmpty } from "./string-or-empty.js";
 export { internText } from "./intern-text.js";
 export { compareText } from "./compare-text.js";
 export { errorCauseLines } from "./cause-lines.js";
+export { createSecretMask } from "./mask-secrets.js";
 export { naturalOrder } from "./natural-order.js";
 export { didYouMean, similarNames } from "./similar-names.js";
 export { joinComponents, splitComponents } from "./component-arguments.js";

@@ -1,12 +1,15 @@
 /** Waits until an object is ready. The error says what is missing, and why. */
 import {
   ENDPOINTS,
+  isApiError,
   type KubeObject,
   type ObjectKey,
   qualifiedResource,
   type Resource,
+  SECRETS,
 } from "@sagong/api";
-import { isRecord } from "@sagong/base";
+import type { Secret } from "@sagong/api/gen/core-v1";
+import { createSecretMask, isRecord } from "@sagong/base";
 import { findCrashReason } from "./check-pods-keep-running.js";
 import { type Deadline, startDeadline } from "./deadline.js";
 import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
@@ -60,12 +63,34 @@ export async function waitUntilReady(
     const { object, readiness } = seen;
     const after = readiness.state === "waiting" ? ` after ${timeoutMs / 1_000} s` : "";
     const why = "why" in readiness ? readiness.why : "";
+    const shown = formatObjectName(resource, name);
     const more = object ? await explainObject(session, resource, object) : [];
-    throw new ObjectError(
-      [`${formatObjectName(resource, name)} is not ready${after}: ${why}`, ...more].join("\n  "),
-    );
+    // Errors end up in the logs of CI, and a pod may have printed a Secret.
+    const mask = await readSecretMask(session, object?.metadata.namespace);
+    const withheld = `details are withheld, because Secrets could not be listed to mask them: run sagong why ${shown} -n ${namespace}`;
+    const lines = mask ? [why, ...more].map(mask) : [why, withheld];
+    throw new ObjectError(`${shown} is not ready${after}: ${lines.join("\n  ")}`);
   } finally {
     limit.cancel();
+  }
+}
+
+/** Masks the values of the namespace's Secrets. Undefined if the server does not list them. */
+async function readSecretMask(
+  { calls }: ObjectSession,
+  namespace: string | undefined,
+): Promise<((text: string) => string) | undefined> {
+  if (!namespace) return (text) => text;
+  try {
+    // Helm's records are large, and no pod uses them.
+    const fieldSelector = "type!=helm.sh/release.v1";
+    const secrets: readonly Secret[] = (await calls.list(SECRETS, { namespace, fieldSelector }))
+      .items;
+    const codes = secrets.flatMap(({ data = {} }) => Object.values(data));
+    return createSecretMask(codes.map((code) => Buffer.from(String(code), "base64").toString()));
+  } catch (error) {
+    if (isApiError(error)) return undefined;
+    throw error;
   }
 }
 

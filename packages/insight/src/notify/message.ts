@@ -1,9 +1,8 @@
 /** Writes one JSON object that Slack, Mattermost and Discord all understand. Pure. */
 import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { escapeText } from "@sagong/base";
+import { createSecretMask, escapeText } from "@sagong/base";
 import { AnswerMask } from "../secrets/answer-mask.js";
-import { createSecretMask } from "../secrets/mask-secrets.js";
 import { explanationText } from "../text/explanation-text.js";
 import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
 

@@ -14,12 +14,11 @@ import {
 } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Pod, Secret } from "@sagong/api/gen/core-v1";
-import { isRecord } from "@sagong/base";
+import { createSecretMask, isRecord } from "@sagong/base";
 import type { ApiCalls } from "@sagong/client/objects";
 import { referencesOf } from "../references/references-of.js";
 import type { Answer } from "../why/answer.js";
 import { CredentialFilter, outsidePlaceholders, PLACEHOLDER } from "./credential-filter.js";
-import { createSecretMask } from "./mask-secrets.js";
 import { releasedSecretsOf } from "./released-secrets.js";
 import { entriesOfSecret, SecretValues, withoutScriptWords } from "./secret-values.js";
 

@@ -1,4 +1,3 @@
 /** Hides the values of Secrets, and other credentials, in reports. */
 export { AnswerMask } from "./answer-mask.js";
 export { PLACEHOLDER } from "./credential-filter.js";
-export { createSecretMask } from "./mask-secrets.js";

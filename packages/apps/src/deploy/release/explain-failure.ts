@@ -2,11 +2,10 @@
 import { PODS } from "@sagong/api";
 import type { ReleaseFailure } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { errorText } from "@sagong/base";
+import { createSecretMask, errorText } from "@sagong/base";
 import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, errorLine, type Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
-import { createSecretMask } from "@sagong/insight/secrets";
 import { explanationText } from "@sagong/insight/text";
 import { withoutHelp } from "@sagong/insight/why";
 import { useComposeFieldNames } from "../../project/compose-fields.js";
