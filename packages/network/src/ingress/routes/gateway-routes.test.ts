@@ -344,6 +344,18 @@ describe("fields of newer definitions", () => {
     ],
     [{ listeners: [{ ...https, tls: { ...tls, options } }] }, "refuse", /tls.options is not/],
     [{ listeners: [{ ...listener, login: {} }, https] }, "refuse,forward", /\[0].login is not/],
+    [{ addresses: [{ value: "10.0.0.5" }] }, "refuse,refuse", /^spec.addresses\[0] is not/],
+    [
+      { addresses: [{ value: "203.0.113.1" }, { value: "fd00::1" }] },
+      "refuse,refuse",
+      /\[1] is not/,
+    ],
+    [{ addresses: [{ type: "NamedAddress", value: "vpn" }] }, "refuse,refuse", /\[0] is not/],
+    [
+      { addresses: [{ value: "203.0.113.1" }, {}] },
+      "forward,forward",
+      /no effect: spec.addresses$/,
+    ],
     [{ firewall: {} }, "refuse,refuse", /^spec.firewall is not/],
   ])("a gateway with %j has the actions %s", (spec, actions, message) => {
     const own = gateway({ listeners: [listener, https], ...spec });

@@ -5,6 +5,7 @@
  */
 import type { Gateway, HTTPRoute, HTTPRouteRule, Listener } from "@sagong/api/gen/gateway-v1";
 import { findProtectingAnnotation } from "@sagong/api/kinds";
+import { ipFamilyOf, isPrivateIp } from "@sagong/api/meta";
 
 /** Returns the paths of the gateway's fields that have no effect. */
 export function findIgnoredGatewayFields(gateway: Gateway): readonly string[] {
@@ -42,6 +43,7 @@ export function findClosingListenerField(gateway: Gateway, listener: Listener): 
   if (infrastructure.some((entry) => PRIVATE_BALANCER.test(entry.join("="))))
     return "spec.infrastructure.annotations";
   const [unknown] = [
+    ...findPrivateAddresses(gateway),
     ...findProtectingAnnotations(gateway),
     ...findUnknownFields("spec", spec, KNOWN.gateway),
     ...findUnknownFields("spec.tls", spec.tls, KNOWN.gatewayTls),
@@ -111,6 +113,13 @@ const KNOWN = {
 const MUTUAL_TLS = /mutual|mtls|client-?(?:ca|cert)/i;
 /** Matches the annotations with which clouds keep a load balancer off the internet. */
 const PRIVATE_BALANCER = /(?:=internal|internal=true)$/i;
+
+/** All gateways answer at the public address. An address that is a name may be private, too. */
+function findPrivateAddresses({ spec }: Gateway): readonly string[] {
+  return (spec.addresses ?? []).flatMap(({ value }, i) =>
+    value && (ipFamilyOf(value) === undefined || isPrivateIp(value)) ? `spec.addresses[${i}]` : [],
+  );
+}
 
 function findProtectingAnnotations({ metadata }: Gateway | HTTPRoute): readonly string[] {
   const key = findProtectingAnnotation(metadata);
