@@ -13,6 +13,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
+import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import { RuntimeError } from "../runtime.js";
@@ -215,7 +216,15 @@ export class CniNetwork implements PodNetwork {
 
   wrapCommand(pod: SandboxNetworkRequest, command: readonly string[]): readonly string[] {
     const namespace = this.namespace(pod);
-    return namespace === undefined ? command : ["nsenter", `--net=${namespace}`, "--", ...command];
+    if (namespace === undefined) return command;
+    // The command runs with the container's PATH, which must not choose this program.
+    const nsenter = findExecutable("nsenter", toolFolders());
+    if (nsenter === undefined)
+      throw new RuntimeError(
+        "StartError",
+        "Cannot enter the pod's network: no nsenter; install util-linux",
+      );
+    return [nsenter, `--net=${namespace}`, "--", ...command];
   }
 
   connect(pod: SandboxNetworkRequest, ips: readonly string[], port: number): Promise<Duplex> {
