@@ -9,7 +9,7 @@ const GIBIBYTE = 1024 ** 3;
 
 async function setup(quotaBytes: number, size = 0) {
   const clock = new VirtualClock();
-  const state = { size, freeBytes: 100 * GIBIBYTE, heapBytes: 0, keys: 1 };
+  const state = { size, freeBytes: 100 * GIBIBYTE, heapBytes: 0, keys: 1, shrinks: 0 };
   const failures: unknown[] = [];
   const quota = new Quota({
     quotaBytes,
@@ -22,6 +22,7 @@ async function setup(quotaBytes: number, size = 0) {
     countKeys: () => ({ keys: state.keys, keyBytes: state.keys }),
     isCompacted: () => true,
     onLost: (error) => failures.push(error),
+    onDiskShort: () => void state.shrinks++,
     clock,
     logger: silentLogger,
   });
@@ -62,6 +63,22 @@ describe("Quota", () => {
     quota.disarm();
     quota.admit(100);
   });
+
+  it.each([1, 8, 16, 64])(
+    "asks to free the disk whenever a refused write of %i MiB keeps the alarm on",
+    async (mebibytes) => {
+      const { quota, state, measure } = await setup(-1, GIBIBYTE);
+      state.freeBytes = 0;
+      await measure();
+      expect(() => quota.admit(mebibytes * 1024 ** 2)).toThrow("space exceeded");
+      while (quota.isAlarmed) {
+        state.shrinks = 0;
+        await measure();
+        expect(state.shrinks > 0 || !quota.isAlarmed).toBe(true);
+        state.freeBytes += GIBIBYTE / 64;
+      }
+    },
+  );
 
   it("rejects a write larger than the whole quota without raising the alarm", async () => {
     const { quota } = await setup(1_000);

@@ -300,7 +300,8 @@ export class Quota {
       });
     }
     this.#options.onLook?.();
-    if (this.#isDiskShort && !this.#closed) {
+    // A large refused request can need more space than the disk lacks by the usual measure.
+    if ((this.#isDiskShort || this.isAlarmedByDisk) && !this.#closed) {
       this.#options.onDiskShort?.();
     }
   }
