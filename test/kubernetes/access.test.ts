@@ -291,6 +291,8 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/reference/operate/acces
     const both = send(`GET /metrics HTTP/1.1\r\nhost: localhost\r\n\r\n${range}`);
     expect(both).toContain("etcd_server_has_leader 1");
     expect(both.match(/^HTTP\/1.1 /gm)).toHaveLength(1);
+    const inTwoPackets = String.raw`GET /health HTTP/1.0\r\n' >&3; sleep 0.1; printf '\r\n`;
+    expect(send(inTwoPackets)).toContain('"health":"true"');
     // The kernel shows root as the owner of a socket that its user has closed.
     const remove = range.replace("/range", "/deleterange");
     asOther("bash", "-c", `printf '${remove}' >/dev/tcp/127.0.0.1/${2379 + OFFSET}`);

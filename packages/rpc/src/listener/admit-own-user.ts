@@ -12,6 +12,7 @@ const REFUSAL =
 /** A request for health or metrics, up to its last header. Monitoring usually has an account of its own. */
 const PUBLIC_REQUEST =
   /^GET \/(?:metrics|health|livez|readyz|version)(?:\?[\w=&]*)? HTTP\/1\.[01]\r\n(?:[^\r\n]+\r\n)*(?=\r\n)/;
+const HEAD_BYTES_MAX = 8 * 1024;
 /** Time for a refused client to read the reason. */
 const REFUSED_MS = 1_000;
 
@@ -27,7 +28,7 @@ export function admitOwnUser(socket: Socket, clock: Clock, onAdmitted: () => voi
     socket.resume().end(formatRefusal(first, reason));
   };
   readUntil(socket, {
-    tell: (bytes) => bytes[0],
+    tell: (bytes) => (isIncompleteGet(bytes) ? undefined : bytes[0]),
     onTold: (byte, first) => {
       socket.unshift(first);
       if (byte === TLS_HANDSHAKE) return onAdmitted();
@@ -44,6 +45,13 @@ export function admitOwnUser(socket: Socket, clock: Clock, onAdmitted: () => voi
     },
     clock,
   });
+}
+
+/** The headers of a request may arrive in several packets. */
+function isIncompleteGet(bytes: Buffer): boolean {
+  if (bytes.length > HEAD_BYTES_MAX) return false;
+  const text = bytes.toString("latin1");
+  return "GET /".startsWith(text.slice(0, 5)) && !/\n\r?\n/.test(text);
 }
 
 /** Repeats the request on a connection of this user, so that no other byte of the client reaches the server. */
