@@ -60,10 +60,11 @@ function recordPath(folder: string): string {
 
 function isEmpty(folder: string): boolean {
   try {
-    using entries = opendirSync(folder);
-    const first = entries.readSync();
+    const entries = opendirSync(folder);
+    const names = [entries.readSync()?.name, entries.readSync()?.name];
+    entries.closeSync();
     // Each new ext4 file system has this folder.
-    return (first?.name === "lost+found" ? entries.readSync() : first) === null;
+    return names.every((name) => name === undefined || name === "lost+found");
   } catch (error) {
     // A pod with another user has made the folder private, so the folder is in use.
     if (hasCode(error, "EACCES")) return false;
