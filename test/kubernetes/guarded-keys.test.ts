@@ -99,6 +99,8 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
         metadata: { name: "curious" },
         spec: {
           restartPolicy: "Never",
+          // The store would not even accept the connection of another user.
+          securityContext: { runAsUser: process.getuid?.() },
           containers: [
             {
               name: "curious",

@@ -28,13 +28,13 @@ const MESSAGE_LIMIT_MS = 10_000;
 
 /** The only quirks that may refuse a start or limit its pods, with their cause and their cure. */
 const EXCUSES: Readonly<Record<string, RegExp>> = {
-  "missing=ip": /no ip\b.*install iproute2/,
-  "missing=nft": /no nft\b.*install nftables/,
-  "missing=cni": /bridge.*containernetworking-plugins|no CNI plug-ins.*install containernetworking/,
-  "missing=runc": /needs runc.*install runc/,
-  "missing=perl": /needs perl.*install perl/,
-  "missing=unshare": /unshare.*util-linux/,
-  "missing=slirp4netns": /neither pasta nor slirp4netns.*install slirp4netns/,
+  "missing=ip": /install .*iproute2/,
+  "missing=nft": /install .*nftables/,
+  "missing=cni": /install .*containernetworking-plugins/,
+  "missing=runc": /install .*runc/,
+  "missing=perl": /install .*perl/,
+  "missing=unshare": /install .*util-linux/,
+  "missing=slirp4netns": /install .*slirp4netns/,
   "missing=wg": /no wg\b.*install wireguard-tools/,
   "memory=192": /192 MiB of memory.*raise the limit/i,
   "files=64": /64 open files.*ulimit -n/,

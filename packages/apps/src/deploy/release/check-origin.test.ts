@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Io } from "@sagong/base/terminal";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { findAuthor } from "../../project/find-author.js";
 import type { DevProject } from "../../project/load-project.js";
 import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.js";
@@ -76,6 +76,10 @@ it("checkOrigin() accepts another folder without Git only if the project has a n
 });
 
 it("checkFirstTarget() refuses the current context of the home folder", () => {
+  // A cluster in the clone's folder would come first.
+  const startFolder = process.cwd();
+  process.chdir(root);
+  onTestFinished(() => process.chdir(startFolder));
   mkdirSync(join(root, ".kube"));
   writeFileSync(join(root, ".kube/config"), "{}");
   const session = { io, server: "https://work.test" };
