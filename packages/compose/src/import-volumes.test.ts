@@ -96,6 +96,18 @@ describe("the volumes of a service", () => {
     );
   });
 
+  it("gives an anonymous volume a claim, unless the service is ephemeral", () => {
+    const fields = "volumes: [/state], tmpfs: /run";
+    expect(importInMemory(service(fields)).objects["StatefulSet/a"]).toMatchObject({
+      spec: { volumeClaimTemplates: [{ metadata: { name: "a--state" } }] },
+    });
+    const { objects, losses } = importInMemory(service(`${fields}, x-ephemeral: true`));
+    expect(objects["Deployment/a"]).toMatchObject(
+      pod({ volumes: [{ emptyDir: {} }, { emptyDir: { medium: "Memory" } }] }),
+    );
+    expect(losses).toEqual([]);
+  });
+
   it("mounts the volumes of other services, including anonymous volumes", () => {
     const { objects } = importInMemory(`
 services:

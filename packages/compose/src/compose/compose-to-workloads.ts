@@ -65,7 +65,7 @@ export function readCompose(project: ComposeProject, choice: ComposeOptions): re
   const backup = choice.production && backupSecretOf(context);
   return named.map(({ name, service, label }) => {
     const own = readService({ name, service, label, needs, labels }, context);
-    const workload = { ...withKeptVolumes(own, context), network: networks.get(name) };
+    const workload = { ...withKeptVolumes(own, service, context), network: networks.get(name) };
     return choice.production ? withBackup(workload, service, backup) : workload;
   });
 }

@@ -1,4 +1,4 @@
-/** Decides which folders without a named volume are claims on servers. Pure. */
+/** Decides which folders without a named volume are claims. Pure. */
 import { dataKey } from "../source/data-files.js";
 import { Fields } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";
@@ -7,13 +7,18 @@ import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext } from "./compose-context.js";
 import { CLAIM_SIZE } from "./project-volumes.js";
 
-/** Gives the workload a claim for each of its `keptPaths`. */
+/** Gives the workload a claim for each of its `keptPaths`. An import keeps the volumes that it lists. */
 export function withKeptVolumes(
   workload: Workload,
-  { production, claims }: ComposeContext,
+  service: Fields,
+  { production, live, claims }: ComposeContext,
 ): Workload {
   const { name, mounts } = workload;
-  const paths = production?.keptPaths?.get(name) ?? [];
+  const isImported = !production && !live && workload.runs === "always";
+  const paths =
+    isImported && !service.flag("x-ephemeral")
+      ? mounts.filter(isAnonymous).map(({ path }) => path)
+      : (production?.keptPaths?.get(name) ?? []);
   const kept = paths.map((path): Mount => {
     // The claim of a named volume never has two dashes in a row.
     const claim = claims.take(`${name}--${dnsLabel(path, "root")}`, `${name} ${path}`);
@@ -27,6 +32,11 @@ export function withKeptVolumes(
     };
   });
   return { ...workload, mounts: [...mounts.filter(({ path }) => !paths.includes(path)), ...kept] };
+}
+
+function isAnonymous({ storage }: Mount): boolean {
+  const { emptyDir } = storage.kind === "direct" ? storage.volume : {};
+  return emptyDir !== undefined && !emptyDir.medium;
 }
 
 /** Whether a release has made a claim of this folder of the project. Its files here then do not count. */
