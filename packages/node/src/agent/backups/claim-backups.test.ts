@@ -145,18 +145,18 @@ it("a failed retention is retried without new backups, which would push out the 
 });
 
 /** The script stands for restic, and for `unshare` before it. */
-function openWithScript(script: string): ClaimRepository {
+function openWithScript(script: string, repository = dataDir): ClaimRepository {
   for (const name of ["restic", "unshare"]) {
     writeFileSync(join(dataDir, name), script);
     chmodSync(join(dataDir, name), 0o755);
   }
   return new ClaimRepository({
-    settings: parseBackupSettings({ ...ENTRIES, repository: dataDir }),
+    settings: parseBackupSettings({ ...ENTRIES, repository }),
     namespace: KEY.namespace,
     claim: KEY.name,
     dataDir,
     nodeName: "a",
-    allowedFolders: [dataDir],
+    allowedFolders: [repository],
     searchPath: dataDir,
     clock: new VirtualClock(),
     signal: NEVER,
@@ -174,6 +174,24 @@ exec /bin/sleep 600`);
 it("a missing bucket is created, although restic keeps retrying", async () => {
   await openRetrying("The specified bucket does not exist").createIfMissing();
   expect(readFileSync(join(dataDir, "called"), "utf8")).toBe("init\n");
+});
+
+it("the mount point of a missing disk gets no new repository, until the user asks for it", async () => {
+  const disk = join(dataDir, "disk");
+  mkdirSync(disk);
+  const open = () =>
+    openWithScript(
+      `#!/bin/sh
+case "$*" in *" init"*) exec /bin/mkdir ${disk}/shop;; esac
+echo "unable to open config file: no such file" >&2; exit 1`,
+      disk,
+    );
+  await open().createIfMissing();
+  rmSync(join(disk, "shop"), { recursive: true });
+  writeFileSync(join(disk, "NOT-MOUNTED"), "");
+  expect(open).toThrow(`mount their disk, or start new backups there with mkdir ${disk}/`);
+  mkdirSync(join(disk, "shop"));
+  expect(open).not.toThrow();
 });
 
 it("restic 0.11 creates a repository, although it cannot choose the version", async () => {

@@ -2,8 +2,8 @@
  * The restic repository of one claim. A snapshot has the volume's folder `NAME`, and the output of
  * the dump hook as `NAME.dump`.
  */
-import { statSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { errorText, quoteIfNeeded } from "@sagong/base";
 import type { BackupSnapshot } from "@sagong/client/agent";
@@ -64,7 +64,7 @@ const CANNOT_OPEN = /bucket does not exist|(?:Stat\(<config\/\w*>\) returned err
 export class ClaimRepository {
   readonly #place: RepositoryPlace;
 
-  /** Throws if the repository is a folder that this node does not allow or does not have. */
+  /** Throws if the repository is a folder that this node does not allow, or whose disk is missing. */
   constructor(place: RepositoryPlace) {
     const { settings, allowedFolders, nodeName } = place;
     const { kind, text } = settings.repository;
@@ -75,6 +75,7 @@ export class ClaimRepository {
     if (kind === "folder" && !statSync(text, { throwIfNoEntry: false })?.isDirectory())
       throw new Error(`the folder ${text} does not exist on ${nodeName}`);
     this.#place = place;
+    this.#checkDisk();
   }
 
   get address(): string {
@@ -94,6 +95,7 @@ export class ClaimRepository {
     // Any server may have to restore. restic before 0.14 reads only version 1, and lacks the flag.
     const result = await init("--repository-version=1");
     this.#check("create", result.stderr.includes("unknown flag") ? await init() : result);
+    this.#checkDisk();
   }
 
   /**
@@ -211,6 +213,21 @@ export class ClaimRepository {
       untrusted: { name: target, access: "rw" },
     });
     this.#check("restore from", result);
+  }
+
+  /** Throws if a folder that had repositories has none, like the mount point of a missing disk. */
+  #checkDisk(): void {
+    const { settings, dataDir, nodeName, namespace } = this.#place;
+    const { kind, text } = settings.repository;
+    if (kind !== "folder") return;
+    const record = join(dataDir, "backup-folders", `${text}.used`);
+    const entries = readdirSync(text, { withFileTypes: true });
+    if (entries.some((entry) => !entry.isFile() && entry.name !== "lost+found"))
+      mkdirSync(record, { recursive: true });
+    else if (existsSync(record))
+      throw new Error(
+        `the backups in ${text} are missing on ${nodeName}: mount their disk, or start new backups there with mkdir ${quoteIfNeeded(join(text, namespace))}`,
+      );
   }
 
   async #acceptsPassword(): Promise<boolean> {
