@@ -31,8 +31,8 @@ services:
   visitors: { build: ../image, command: sh /visitors }
 `;
 
-async function openComputer(): Promise<TestComputer> {
-  const computer = await TestComputer.open({ isRoot: false });
+async function openComputer(isRoot = false): Promise<TestComputer> {
+  const computer = await TestComputer.open({ isRoot });
   onTestFinished(() => computer.close());
   return computer;
 }
@@ -134,6 +134,54 @@ sagong exec -n shop db-0 -- psql -h 127.0.0.1 -Atc "select 'stored ' || id from 
     await annotate(`${confirmed.length} rows were confirmed, and ${stored.size} are stored`);
     expect(confirmed.length).toBeGreaterThanOrEqual(40);
     expect(confirmed.filter((row) => !stored.has(row))).toEqual([]);
+  },
+);
+
+it.skipIf(!canRun)(
+  "a restored cluster waits for its volumes, and gets back a row, one moment of a writer and a later claim",
+  { timeout: 2 * LIMIT_MS },
+  async () => {
+    const computer = await openComputer(true);
+    const compose = `name: shop
+x-backup: { repository: ${computer.home}/backups, environment: { RESTIC_PASSWORD: secret } }
+volumes: { data: , counts: , late: }
+services:
+  db:
+    { build: ../image, command: sleep 600, init: true, volumes: ["data:/rows"], x-backup: { dump: cat /rows/all, restore: cat >/rows/all } }
+  writer: { build: ../image, command: sh /writer, init: true, volumes: ["counts:/counts"] }
+`;
+    // At each moment, the first file has as many lines as the last one, or one more.
+    const writer = `cd /counts
+if [ -e a ]; then echo "ahead by $(($(wc -l <a) - $(wc -l <z)))" >/found; fi
+while :; do for name in a b c d e f g h z; do echo >>$name; done; done`;
+    await computer.write("image", new Map([["root/writer", writer]]));
+    const later = `${compose}  late: { build: ../image, command: sleep 600, init: true, volumes: ["late:/rows"] }`;
+    const versions = { "compose.yaml": compose, later };
+    const folder = await computer.write("shop", new Map(Object.entries(versions)));
+    const script = `mkdir ../backups
+sagong annotate nodes --all sagong.dev/backup-folders=$HOME/backups
+sagong deploy --yes
+sagong deploy exec db sh -c 'echo the row >/rows/all'
+sagong backup now
+sagong backup save-cluster ../cluster.backup
+cp later compose.yaml
+sagong deploy --yes
+sagong deploy exec late sh -c 'echo the later row >/rows/all'
+sagong backup now late
+sagong stop
+mkdir ../new && cp compose.yaml ../new && cd ../new
+sagong start --detach --restore-from ../cluster.backup
+. .sagong/env
+until sagong get events -n shop | grep -q 'db-0.*start-empty'; do sleep 1; done
+sagong backup now || echo "no backup"
+sagong backup restore-volumes --yes
+sagong deploy exec db cat /rows/all
+sagong deploy exec writer cat /found
+sagong deploy --yes
+sagong deploy exec late cat /rows/all`;
+
+    const { stdout, stderr } = await computer.run(withCluster(computer, script), folder);
+    expect(stdout + stderr).toMatch(/no backup[^]*the row\nahead by [01]\n[^]*the later row\n/);
   },
 );
 

@@ -10,6 +10,7 @@ export {
   parseBackupPause,
   REHEARSAL_OF,
   RESTORE_ONLY,
+  RESTORED_AT,
   type SavedClaim,
   savedClaimsOf,
   savedIdleClaim,

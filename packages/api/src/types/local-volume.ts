@@ -13,6 +13,7 @@ export interface NewVolume {
   readonly nodeLabels?: Readonly<Record<string, string>> | undefined;
   readonly claim: PersistentVolumeClaim;
   readonly reclaimPolicy: string | undefined;
+  readonly mountOptions?: readonly string[] | undefined;
 }
 
 export function localVolume({
@@ -22,6 +23,7 @@ export function localVolume({
   nodeLabels,
   claim,
   reclaimPolicy,
+  mountOptions,
 }: NewVolume): PersistentVolume {
   const { metadata, spec } = claim;
   const onNode = { key: "metadata.name", operator: "In", values: [nodeName] };
@@ -48,6 +50,7 @@ export function localVolume({
         uid: metadata.uid,
       },
       local: { path },
+      ...(mountOptions && { mountOptions }),
       nodeAffinity: { required: { nodeSelectorTerms: [{ ...onHost, matchFields: [onNode] }] } },
     },
   };

@@ -12,6 +12,7 @@ export { askNode, listSnapshots, readAppState } from "./backups/node-requests.js
 export {
   chooseSnapshot,
   placeVolumes,
+  refuseOpenPorts,
   restoreLine,
   restoreWarnings,
   type VolumeRestore,

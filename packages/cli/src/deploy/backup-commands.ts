@@ -21,6 +21,7 @@ import {
   rehearsalNamespace,
   rehearseRestore,
   type ReleaseFlags,
+  refuseOpenPorts,
   restoreLine,
   type RestoreRun,
   restoreWarnings,
@@ -54,6 +55,7 @@ interface RestoreFlags extends ReleaseFlags {
   readonly server?: string;
   readonly from?: string;
   readonly files?: boolean;
+  readonly allowOpenPorts?: boolean;
 }
 
 const VOLUMES = ["[volumes...]", "names of volumes or claims (default: all)"] as const;
@@ -82,11 +84,11 @@ export const backupStartEmptyCommand: Command = (args, io) => {
     .argument("<claims...>", "names of claims")
     .addHelpText("after", "\nExamples:\n  sagong backup start-empty cache -n shop");
   return forEachVolume({ program, args, io }, chooseClaims, async (session, app, place) => {
-    const { claimName: claim, volume } = place;
+    const { claimName: claim } = place;
     const node = liveNodeOf(app, place);
-    const path = volume?.spec?.local?.path ?? "";
-    await askNode(session, node, { action: "empty", namespace: session.namespace, claim, path });
-    io.out(`${claim} starts empty, in ${escapeLine(path)} on ${node}\n`);
+    const volume = place.volume?.metadata.name ?? "";
+    await askNode(session, node, { action: "empty", namespace: session.namespace, claim, volume });
+    io.out(`${claim} starts empty, on ${node}\n`);
   });
 };
 
@@ -124,6 +126,7 @@ export const backupRestoreCommand: Command = (args, plainIo) => {
     .description(
       "Restore the volumes of a deployed app, and restart their pods. The volumes of a lost server move to another one. The previous data is kept.",
     )
+    .option("--allow-open-ports", "load a dump although clients can write through a host port")
     .addHelpText(
       "after",
       "\nExamples:\n  sagong backup restore-volumes\n  sagong backup restore-volumes data --server b --from 4bba301e",
@@ -141,6 +144,8 @@ export const backupRestoreCommand: Command = (args, plainIo) => {
       const interruptible = withSignal(session, io.signal);
       const app = await readAppState(interruptible);
       const restores = await planRestores(interruptible, app, { names: program.args, flags });
+      if (!flags.allowOpenPorts)
+        refuseOpenPorts(restores, "Stop the clients of that port, and add --allow-open-ports");
       io.out(`Restore in the namespace ${session.namespace}:\n`);
       for (const restore of restores) io.out(`  ${escapeLine(restoreLine(restore))}\n`);
       io.out("The pods of these volumes restart, and no longer see later changes.\n");

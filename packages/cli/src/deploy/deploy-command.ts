@@ -61,7 +61,7 @@ export const deployCommand: Command = async (args, io) => {
         .argParser(collectUnsplit)
         .conflicts(["replace", "secure", "upgradeServers", "testWebhook", "kubeconfig", "context"]),
     )
-    .option("--no-restore", "start with empty volumes on new servers, even if there are backups")
+    .option("--no-restore", "start new volumes empty, even if an earlier cluster has backups")
     .option("--test-webhook", "only let the cluster send a test message to the webhook of x-notify")
     .addHelpText("after", EXAMPLES);
   const visibleCommands = () =>

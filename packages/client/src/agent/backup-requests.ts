@@ -29,7 +29,7 @@ export type BackupRequest =
   /** Makes the staged data the volume's folder. */
   | (ClaimRequest & { readonly action: "commit"; readonly volume: string })
   /** Gives an empty folder to a volume whose files are missing. */
-  | (ClaimRequest & { readonly action: "empty"; readonly path: string });
+  | (ClaimRequest & { readonly action: "empty"; readonly volume: string });
 
 export interface BackupSnapshot {
   readonly id: string;

@@ -5,20 +5,26 @@
  *
  * Such volumes move to the folder of the restored cluster before its first start. Files that are
  * already there stay; otherwise no folder is created, so the node starts no pod on an empty volume.
- * All other volumes stay unchanged.
+ * All other volumes stay unchanged. An encrypted one keeps its path, which its node then ignores.
+ *
+ * The namespace kube-system gets the time of the restore. A release then knows that the backups of a
+ * claim that this cluster lacks are from the original.
  */
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { isApiError, type KubeObject } from "@sagong/api";
+import { RESTORED_AT } from "@sagong/api/extensions";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
+import { timeText } from "@sagong/api/meta";
 import { LOCAL_PROVISIONER, nodeOfVolume, PROVISIONED_BY } from "@sagong/api/types";
 import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
-import { errorText } from "@sagong/base";
 import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
 import { volumeFolder } from "@sagong/node";
 import { missingFilesAdvice } from "./missing-files-advice.js";
 
 const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
+const SYSTEM_NAMESPACE = "/namespaces/kube-system";
 /** Maximum number of names that one message lists. */
 const NAMES_MAX = 10;
 
@@ -31,18 +37,20 @@ interface LocalVolume {
 
 export class LocalVolumes {
   readonly #folderOfNode: (nodeName: string) => string | undefined;
+  readonly #nowMs: number;
   readonly #codec = new ObjectCodec({ schema: loadSchema() });
   /** The volumes, indexed by the PersistentVolume's store key. */
   readonly #volumes = new Map<string, LocalVolume>();
-  /** Maps the name of each unreadable volume to the reason. */
-  readonly #unreadable = new Map<string, string>();
+  /** The names of volumes that are encrypted at rest. */
+  readonly #unreadable = new Set<string>();
 
   /**
    * `folderOfNode` returns a node's data folder, or undefined if that folder is not inside the
    * cluster's folder.
    */
-  constructor(folderOfNode: (nodeName: string) => string | undefined) {
+  constructor(folderOfNode: (nodeName: string) => string | undefined, nowMs: number) {
     this.#folderOfNode = folderOfNode;
+    this.#nowMs = nowMs;
   }
 
   /** Returns a backup's contents, with volume paths rewritten for the restored cluster. */
@@ -72,13 +80,10 @@ export class LocalVolumes {
       sentences.push(
         `Their former files can be copied while this cluster is stopped: ${formatNames([...new Set(places)])}.`,
       );
-    const [why] = this.#unreadable.values();
-    if (why !== undefined) {
-      const names = formatNames([...this.#unreadable.keys()]);
+    if (this.#unreadable.size > 0)
       sentences.push(
-        `These volumes keep their paths, which may lead to the original cluster's files: ${names} (${why}).`,
+        `The pods of these encrypted volumes may wait for their files, see sagong why: ${formatNames([...this.#unreadable])}.`,
       );
-    }
     return sentences;
   }
 
@@ -86,10 +91,32 @@ export class LocalVolumes {
     let next = versions.next();
     for (; !next.done; next = versions.next()) {
       const { version } = next.value;
-      if (!version.key.startsWith(VOLUMES)) yield next.value;
-      else yield { ...next.value, version: { ...version, value: this.#rewriteVolume(version) } };
+      let { value } = version;
+      if (version.key.startsWith(VOLUMES)) value = this.#rewriteVolume(version);
+      if (version.key === STORE_ROOT + SYSTEM_NAMESPACE) value = this.#withRestoreTime(value);
+      yield value === version.value
+        ? next.value
+        : { ...next.value, version: { ...version, value } };
     }
     return next.value;
+  }
+
+  #withRestoreTime(value: Uint8Array): Uint8Array {
+    const namespace = this.#decode(SYSTEM_NAMESPACE, value);
+    if (!namespace) return value;
+    const annotations = { ...namespace.metadata.annotations, [RESTORED_AT]: timeText(this.#nowMs) };
+    const metadata = { ...namespace.metadata, annotations };
+    return this.#codec.encode(SYSTEM_NAMESPACE, { ...namespace, metadata });
+  }
+
+  /** Returns undefined for a value that only the API server's keys can open. */
+  #decode(path: string, value: Uint8Array): KubeObject | undefined {
+    try {
+      return this.#codec.decode(path, value);
+    } catch (error) {
+      if (isApiError(error, "StorageReadError")) return undefined;
+      throw error;
+    }
   }
 
   /** Returns the new value of a PersistentVolume. */
@@ -100,11 +127,9 @@ export class LocalVolumes {
     this.#volumes.delete(key);
     this.#unreadable.delete(name);
     if (value.length === 0) return value; // A deletion.
-    let volume: PersistentVolume;
-    try {
-      volume = this.#codec.decode(path, value) as PersistentVolume; // The key guarantees the kind.
-    } catch (error) {
-      this.#unreadable.set(name, errorText(error));
+    const volume: PersistentVolume | undefined = this.#decode(path, value);
+    if (!volume) {
+      this.#unreadable.add(name);
       return value;
     }
     const moved = this.#toLocalVolume(volume);

@@ -21,7 +21,7 @@ function write(member: string, content: string): void {
 const read = (member: string): string => readFileSync(join(dir, member, "data"), "utf8");
 
 async function replace(content: string): Promise<void> {
-  await replaceMemberData(dir, () => {
+  await replaceMemberData(dir, 0, () => {
     write("store-1.restored", content);
     return Promise.resolve(undefined);
   });
@@ -41,7 +41,7 @@ it("replaceMemberData() changes nothing while the cluster runs, or if the backup
   const release = lockDataDir(dir);
   await expect(replace("second")).rejects.toThrow("runs a cluster on it; stop that process first");
   release();
-  const damaged = replaceMemberData(dir, () => {
+  const damaged = replaceMemberData(dir, 0, () => {
     write("store-1.restored", "half");
     return Promise.reject(new Error("the file is damaged"));
   });

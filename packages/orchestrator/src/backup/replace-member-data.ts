@@ -44,6 +44,7 @@ export interface ReplacedData {
 /** If the cluster is running, changes nothing and rejects with `ClusterError`. */
 export async function replaceMemberData(
   folder: string,
+  nowMs: number,
   fill: WriteMemberData,
 ): Promise<ReplacedData> {
   const dataDir = resolve(folder);
@@ -70,7 +71,7 @@ export async function replaceMemberData(
     };
     await clear();
     const { LocalVolumes } = await import("./own-volumes.js"); // Only needed here.
-    const ownVolumes = new LocalVolumes((nodeName) => nodeFolder(dataDir, nodeName));
+    const ownVolumes = new LocalVolumes((nodeName) => nodeFolder(dataDir, nodeName), nowMs);
     let network: NetworkRecord | undefined;
     let volumes: readonly string[];
     try {

@@ -8,7 +8,10 @@ import { repositoryRoot } from "../../../support/repository-root.js";
 
 type FolderOfNode = (name: string) => string | undefined;
 interface OwnVolumes {
-  readonly LocalVolumes: new (folderOf: FolderOfNode) => {
+  readonly LocalVolumes: new (
+    folderOf: FolderOfNode,
+    nowMs: number,
+  ) => {
     of(contents: Pick<StoreContents, "versions">): StoreContents;
     describeMissingFiles(): readonly string[];
   };
@@ -20,7 +23,7 @@ const codec = new ObjectCodec({ schema: loadSchema() });
 
 /** The new servers have the folders of the old ones, so the objects stay as they are. */
 export function restoreVolumes(volumes: readonly PersistentVolume[], folderOf: FolderOfNode): void {
-  const restored = new LocalVolumes(folderOf);
+  const restored = new LocalVolumes(folderOf, 0);
   const contents = restored.of({
     *versions() {
       for (const volume of volumes) {

@@ -20,6 +20,8 @@ export const BACKUP_PAUSE = "sagong.dev/backup-pause";
 export const BACKUP_FOLDERS = "sagong.dev/backup-folders";
 /** A label of a scratch Namespace: the namespace whose backups it holds. */
 export const REHEARSAL_OF = "sagong.dev/rehearsal-of";
+/** On the namespace kube-system: the time of the cluster's last restore. */
+export const RESTORED_AT = "sagong.dev/restored-at";
 
 const PAUSE_MS_MAX = 3_600_000;
 

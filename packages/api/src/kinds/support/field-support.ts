@@ -52,6 +52,9 @@ const AFFINITY =
   "preferredDuringSchedulingIgnoredDuringExecution requiredDuringSchedulingIgnoredDuringExecution";
 const BUILT_IN_DRIVERS =
   "awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker gcePersistentDisk glusterfs iscsi photonPersistentDisk portworxVolume quobyte rbd scaleIO storageos vsphereVolume";
+const FOLDER_OPTIONS =
+  "a folder takes only `ro` and `rw`, and pods do not start with a protection such as `noexec`";
+const ONLY_RO_OR_RW = /^(?:r[ow],?)*$/;
 const NO_DRIVER = "nodes lack this type of volume, so the pod does not start";
 const NO_LABELS = "nodes support neither SELinux nor Windows";
 const BY_RUNTIME = "host processes, and some container runtimes, lack some of these";
@@ -270,11 +273,11 @@ export const FIELD_SUPPORT: Readonly<Record<string, TypeSupport>> = {
       {
         fields: "mountOptions",
         by: "warning",
-        why: "a folder takes only `ro` and `rw`, and pods do not start with a protection such as `noexec`",
+        why: FOLDER_OPTIONS,
         when: ({ local, mountOptions }) =>
           isRecord(local) &&
           !String(local["path"]).startsWith("/dev/") &&
-          !/^(?:r[ow],?)*$/.test(String(mountOptions)),
+          !ONLY_RO_OR_RW.test(String(mountOptions)),
       },
       {
         fields: "persistentVolumeReclaimPolicy",
@@ -298,7 +301,14 @@ export const FIELD_SUPPORT: Readonly<Record<string, TypeSupport>> = {
       "allowVolumeExpansion allowedTopologies mountOptions parameters provisioner reclaimPolicy volumeBindingMode",
     reported: [
       {
-        fields: "mountOptions parameters",
+        fields: "mountOptions",
+        by: "warning",
+        why: FOLDER_OPTIONS,
+        when: ({ provisioner, mountOptions }) =>
+          provisioner === LOCAL_PROVISIONER && !ONLY_RO_OR_RW.test(String(mountOptions)),
+      },
+      {
+        fields: "parameters",
         by: "warning",
         why: `the provisioner ${LOCAL_PROVISIONER} has no settings`,
         when: ({ provisioner }) => provisioner === LOCAL_PROVISIONER,

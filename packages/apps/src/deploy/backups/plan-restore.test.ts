@@ -3,7 +3,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { localVolume } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { type AppState, chooseVolumes } from "./app-volumes.js";
-import { chooseSnapshot, placeVolumes, restoreWarnings } from "./plan-restore.js";
+import { chooseSnapshot, placeVolumes, refuseOpenPorts, restoreWarnings } from "./plan-restore.js";
 
 const meta = (name: string) => ({ name, uid: `uid-${name}`, resourceVersion: "1" });
 const node = (name: string, spec: Node["spec"] = {}): Stored<Node> => ({
@@ -78,6 +78,18 @@ it("placeVolumes() refuses a claim that only names the volume of another claim",
 
 it("chooseVolumes() names the volumes if one is unknown", () => {
   expect(() => chooseVolumes(appOn([]), ["dta"])).toThrow("expected one of data-db-0, logs-db-0");
+});
+
+it("refuseOpenPorts() refuses a dump for a pod that clients reach without a Service", () => {
+  const check = (part: "dump" | "files", hostPort?: number, hostNetwork?: boolean) => () => {
+    const containers = [{ name: "db", ports: [{ containerPort: 5432, hostPort }] }];
+    const pod = { metadata: {}, spec: { containers, hostNetwork } };
+    refuseOpenPorts([{ claimName: "data", part, pod }], "Close it");
+  };
+  expect(check("dump", 5433)).toThrow(/host port 5433 .* data loads. Close it/);
+  expect(check("dump", undefined, true)).toThrow("host network");
+  expect(check("dump")).not.toThrow();
+  expect(check("files", 5433)).not.toThrow();
 });
 
 it("chooseSnapshot() prefers the claim's own last backup, and its dump", () => {

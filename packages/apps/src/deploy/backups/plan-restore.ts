@@ -90,6 +90,21 @@ export function chooseSnapshot(
   return { ...volume, snapshot, part: isDump ? "dump" : "files", other };
 }
 
+/** Only Services wait for a dump, which may overwrite what others write. Throws `CommandError`. */
+export function refuseOpenPorts(
+  restores: readonly Pick<VolumeRestore, "claimName" | "part" | "pod">[],
+  cure: string,
+): void {
+  for (const { claimName, part, pod } of restores) {
+    const ports = pod?.spec?.containers.flatMap((container) => container.ports ?? []);
+    const port = ports?.find(({ hostPort }) => hostPort)?.hostPort;
+    if (part === "dump" && (port || pod?.spec?.hostNetwork))
+      throw new CommandError(
+        `writes through ${port ? `host port ${port}` : "a port of the host network"} could be lost while the dump of ${claimName} loads. ${cure}`,
+      );
+  }
+}
+
 export function restoreLine({ claimName, snapshot, part, node, target }: VolumeRestore): string {
   const place = node === undefined || node === target ? target : `${target} in place of ${node}`;
   return `${claimName}: the ${part} of backup ${snapshot.id} from ${timeText(snapshot.atMs)}, on ${place}`;

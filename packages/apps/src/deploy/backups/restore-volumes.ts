@@ -183,7 +183,8 @@ export async function attachVolume(
 ): Promise<void> {
   const { claim, volume } = restore;
   const reclaimPolicy = volume?.spec?.persistentVolumeReclaimPolicy ?? "Retain";
-  const object = localVolume({ ...place, name: volumeNameOf(restore), claim, reclaimPolicy });
+  const settings = { reclaimPolicy, mountOptions: volume?.spec?.mountOptions };
+  const object = localVolume({ ...place, ...settings, name: volumeNameOf(restore), claim });
   await calls.create(VOLUMES, { apiVersion: "v1", kind: "PersistentVolume", ...object });
 }
 

@@ -126,8 +126,9 @@ export async function deploy(
   const acme = await planAcme(interruptible, { choice: acmeChoiceOf(flags), objects, before });
   for (const warning of await webhookWarnings(interruptible, objects)) session.calls.warn(warning);
   for (const warning of acme.warnings) session.calls.warn(warning);
-  const isFirst = servers.length > 0 && flags.restore !== false && !currentRelease(releases);
-  const restores = isFirst ? await planFirstRestores(interruptible, objects) : [];
+  const isFirst = servers.length > 0 && !currentRelease(releases);
+  const restores =
+    flags.restore === false ? [] : await planFirstRestores(interruptible, objects, isFirst);
   const outcome = await offerRelease(session, {
     release,
     releases,

@@ -1,8 +1,10 @@
 /**
- * Fills the volumes of a first release from the backups of an earlier cluster, before any pod
- * starts. The site is therefore never public and empty.
+ * Fills new volumes from the backups of an earlier cluster, before any pod starts. The site is
+ * therefore never public and empty. This concerns the first release to servers, and each release to
+ * a restored cluster, which lacks the claims that were created after its backup.
  */
 import {
+  isApiError,
   type KubeObject,
   NAMESPACES,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
@@ -10,20 +12,26 @@ import {
   STORAGE_CLASSES,
   type Stored,
 } from "@sagong/api";
-import { backupEntriesOf, type SavedClaim, savedClaimsOf } from "@sagong/api/extensions";
+import {
+  backupEntriesOf,
+  RESTORED_AT,
+  type SavedClaim,
+  savedClaimsOf,
+} from "@sagong/api/extensions";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { classNameOf, LOCAL_PROVISIONER, localVolume } from "@sagong/api/types";
+import { classNameOf, LOCAL_PROVISIONER, localVolume, volumeClaimNames } from "@sagong/api/types";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError, type Session } from "@sagong/client/session";
 import { writeObject } from "../../project/apply-plan.js";
 import { podTemplateOf } from "../../project/object-kinds.js";
 import { targetOf } from "../../project/plan-project.js";
+import { homeOf } from "../backups/app-volumes.js";
 import { askNode, readAppState } from "../backups/node-requests.js";
-import { acceptsPod } from "../backups/plan-restore.js";
+import { acceptsPod, refuseOpenPorts } from "../backups/plan-restore.js";
 import { poll } from "../backups/restore-volumes.js";
 import { RELEASE_WRITER } from "./cluster-objects.js";
 
@@ -45,27 +53,32 @@ const BIND_MS = 60_000;
 export async function planFirstRestores(
   session: Session,
   objects: readonly KubeObject[],
+  isFirst: boolean,
 ): Promise<readonly FirstRestore[]> {
   const { calls, namespace } = session;
   const planned = listPlannedClaims(objects);
-  if (planned.length === 0) return [];
+  const start = planned.length > 0 ? await readStartTime(session, isFirst) : undefined;
+  if (start === undefined) return [];
   const app = await readAppState(session);
+  const unbound = planned.filter(({ claimName }) =>
+    app.claims.every(({ metadata, spec }) => metadata.name !== claimName || !spec?.volumeName),
+  );
   // Volumes that share a pod must be on one node.
-  const node = app.liveNodes.find((one) => planned.every(({ pod }) => acceptsPod(one, pod)));
-  const { metadata } = await calls.get(NAMESPACES, { name: "kube-system" });
+  const common = app.liveNodes.find((one) => unbound.every(({ pod }) => acceptsPod(one, pod)));
   const restores: FirstRestore[] = [];
-  for (const one of planned) {
-    const { claimName: claim, entries } = one;
-    if (app.claims.some((live) => live.metadata.name === claim && live.spec?.volumeName)) continue;
+  for (const one of unbound) {
+    const { claimName: claim, entries, pod } = one;
+    const [node = common?.metadata.name] = volumeClaimNames(pod).flatMap(
+      (name) => homeOf(app, name) ?? [],
+    );
     const { provisioner } = (await findClass(session, one.claim)) ?? {};
     if (one.claim.spec?.volumeName || provisioner !== LOCAL_PROVISIONER) continue;
     try {
       if (!node) throw new CommandError("no server accepts the pods of all volumes");
       const request = { action: "list", namespace, claim, entries } as const;
-      const snapshot = (await askNode(session, node.metadata.name, request)).snapshots.at(-1);
+      const snapshot = (await askNode(session, node, request)).snapshots.at(-1);
       // A later backup belongs to an app that was deleted from this cluster on purpose.
-      if (snapshot && snapshot.atMs < Date.parse(metadata.creationTimestamp ?? ""))
-        restores.push({ ...one, snapshot, node: node.metadata.name });
+      if (snapshot && snapshot.atMs < Date.parse(start)) restores.push({ ...one, snapshot, node });
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
       // A folder can be created and allowed only after the servers are installed.
@@ -76,7 +89,25 @@ export async function planFirstRestores(
       calls.warn(`${claim} starts empty, and may have backups: ${error.message}`);
     }
   }
+  refuseOpenPorts(
+    restores.map((one) => ({ ...one, part: partOf(one) })),
+    "Release once without that port, which x-publish opens in a Compose file",
+  );
   return restores;
+}
+
+/** The time at which this cluster took the place of another. Undefined if no volume is restored. */
+async function readStartTime({ calls }: Session, isFirst: boolean): Promise<string | undefined> {
+  try {
+    const { metadata } = await calls.get(NAMESPACES, { name: "kube-system" });
+    return (
+      metadata.annotations?.[RESTORED_AT] ?? (isFirst ? metadata.creationTimestamp : undefined)
+    );
+  } catch (error) {
+    // A member of a team may not restore volumes either.
+    if (!isFirst && isApiError(error, "Forbidden", "NotFound")) return undefined;
+    throw error;
+  }
 }
 
 export function describeFirstRestores(restores: readonly FirstRestore[]): readonly string[] {
@@ -104,8 +135,8 @@ export async function restoreFirst(
     const source = { entries, snapshot: snapshot.id, part: partOf(one) };
     await askNode(session, nodeName, { action: "stage", ...place, ...source });
     const { path } = await askNode(session, nodeName, { action: "commit", ...place });
-    const { reclaimPolicy } = (await findClass(session, claim)) ?? {};
-    const volume = localVolume({ name, path, nodeName, claim, reclaimPolicy });
+    const { reclaimPolicy, mountOptions } = (await findClass(session, claim)) ?? {};
+    const volume = localVolume({ name, path, nodeName, claim, reclaimPolicy, mountOptions });
     await calls.create(PERSISTENT_VOLUMES, {
       apiVersion: "v1",
       kind: "PersistentVolume",

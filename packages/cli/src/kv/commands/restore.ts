@@ -137,22 +137,29 @@ async function restoreCluster(
 ): Promise<void> {
   const { networkOfStore, replaceMemberData } = await import("@sagong/orchestrator/parts");
   try {
-    const { moved, volumes } = await replaceMemberData(dataDir, async (members, ownVolumes) => {
-      let network: ReturnType<typeof networkOfStore>;
-      await read(async (backup, bump) => {
-        const contents = ownVolumes.of(backup);
-        network = networkOfStore(keysOf(backup));
-        let raised = "";
-        for (const args of members) {
-          const config = await configOf(args);
-          const restored = await restoreMemberData(session, contents, { config, bump });
-          session.io.err(`restored ${restoreSummary(restored, bump)} for member ${config.name}\n`);
-          raised = revisionBumpText(restored, bump); // The text is the same for each member.
-        }
-        session.io.err(raised);
-      });
-      return network;
-    });
+    const nowMs = session.clock.wallMs();
+    const { moved, volumes } = await replaceMemberData(
+      dataDir,
+      nowMs,
+      async (members, ownVolumes) => {
+        let network: ReturnType<typeof networkOfStore>;
+        await read(async (backup, bump) => {
+          const contents = ownVolumes.of(backup);
+          network = networkOfStore(keysOf(backup));
+          let raised = "";
+          for (const args of members) {
+            const config = await configOf(args);
+            const restored = await restoreMemberData(session, contents, { config, bump });
+            session.io.err(
+              `restored ${restoreSummary(restored, bump)} for member ${config.name}\n`,
+            );
+            raised = revisionBumpText(restored, bump); // The text is the same for each member.
+          }
+          session.io.err(raised);
+        });
+        return network;
+      },
+    );
     for (const { from, to } of moved) session.io.err(`moved the old ${from} to ${to}\n`);
     if (moved.length > 0)
       session.io.err("Delete these old folders when the restored cluster works.\n");

@@ -40,7 +40,7 @@ import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
 import { checkVolumeFiles, folderIdentity } from "../pod/volumes/volume-files.js";
-import { volumeFolder } from "../storage/volume-folder.js";
+import { ownVolumeFolder } from "../storage/volume-folder.js";
 import type { ClaimRepository } from "./claim-repository.js";
 import { runHook } from "./run-hook.js";
 import {
@@ -162,9 +162,8 @@ export class ClaimBackups {
       this.#state = backupStateOf(claim);
       this.#beforeRetention = undefined;
     }
-    const path = volume.spec?.local?.path;
-    const isOwn = nodeOfVolume(volume) === nodeName && path === volumeFolder(dataDir, name);
-    return { user, claim, secret, folder: isOwn ? path : undefined };
+    const isHere = nodeOfVolume(volume) === nodeName;
+    return { user, claim, secret, folder: isHere ? ownVolumeFolder(dataDir, volume) : undefined };
   }
 
   async #load({ pod, restore: hook }: ClaimUser, folder: string): Promise<void> {

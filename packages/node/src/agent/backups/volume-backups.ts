@@ -3,7 +3,7 @@
  * without a claim that asks for backups does nothing here.
  */
 import { existsSync, readdirSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { join } from "node:path";
 import { keyText } from "@sagong/api";
 import {
   allowedBackupFolders,
@@ -103,9 +103,7 @@ export class VolumeBackups {
     const key = { namespace: request.namespace, name: request.claim };
     if (request.action === "save") return this.#saveNow(key);
     if (request.action === "empty") {
-      const folder = resolve(this.#folderOf(basename(request.path)));
-      if (request.path !== folder)
-        throw new Error(`the volume's path is ${request.path}, expected ${folder}`);
+      const folder = this.#folderOf(request.volume);
       await this.#mutex.run(keyText(key), () => startEmpty(folder));
       return {};
     }

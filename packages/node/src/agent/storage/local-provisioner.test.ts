@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, renameSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { LOCAL_PROVISIONER, SELECTED_NODE } from "@sagong/api/types";
+import { LOCAL_PROVISIONER, localVolume, SELECTED_NODE } from "@sagong/api/types";
 import {
   type AgentCluster,
   eventually,
@@ -158,6 +158,36 @@ it("a claim gets no pod while an empty folder stands in the place of its files",
   renameSync(`${folder}.away`, folder);
   await waitForSuccess("after");
   expect(await cluster.log("after", "main")).toBe("kept\n");
+});
+
+it("a volume with the path of another cluster's folder gets this node's folder", async () => {
+  const original = join(cluster.dataDir, "original/volumes/pvc-restored");
+  mkdirSync(original, { recursive: true });
+  const resources = { requests: { storage: "1Gi" } };
+  const claim = await cluster.client.create(PERSISTENT_VOLUME_CLAIMS, {
+    metadata: { namespace: "default", name: "restored" },
+    spec: { volumeName: "pvc-restored", accessModes: ["ReadWriteOnce"], resources },
+  });
+  const place = { name: "pvc-restored", path: original, nodeName: "node-1" };
+  const volume = localVolume({ ...place, claim, reclaimPolicy: "Delete" });
+  await cluster.client.create(PERSISTENT_VOLUMES, volume);
+  await start("restored", "of-copy", "echo copy > data/file");
+  const own = join(cluster.dataDir, "volumes/pvc-restored");
+  await cluster.until("of-copy", (pod) =>
+    expect(statusOf(pod, "main").state?.waiting?.message).toContain(`missing in "${own}"`),
+  );
+  mkdirSync(own);
+  await waitForSuccess("of-copy");
+  expect([own, original].map((path) => existsSync(join(path, "file")))).toEqual([true, false]);
+});
+
+it("a new volume gets the mount options of its class", async () => {
+  const settings = { provisioner: LOCAL_PROVISIONER, mountOptions: ["noexec"] };
+  await cluster.client.create(STORAGE_CLASSES, { metadata: { name: "strict" }, ...settings });
+  await runPodOnClaim("strict", "restricted", "true", { storageClassName: "strict" });
+  await cluster.until("restricted", (pod) =>
+    expect(statusOf(pod, "main").state?.waiting?.message).toContain('cannot enforce "noexec"'),
+  );
 });
 
 it("reports that volume clones are not supported", async () => {

@@ -6,7 +6,7 @@
  * one is used.
  * NV2 a folder is removed only after the API server reports its volume as released, and before the
  * PersistentVolume is deleted.
- * NV3 only folders with a path from `volumeFolder()` are created or removed, whatever an object says.
+ * NV3 only folders with a path from `volumeFolder()` are created, used or removed, whatever an object says.
  * NV4 a folder is created only with its volume. A claim whose files are missing gets no pod.
  */
 import { rmSync } from "node:fs";
@@ -47,7 +47,7 @@ import { Informer } from "@sagong/client/informer";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
 import { forgetVolumeFiles, requireVolumeFiles } from "../pod/volumes/volume-files.js";
-import { makeVolumeFolder, volumeFolder } from "./volume-folder.js";
+import { makeVolumeFolder, ownVolumeFolder, volumeFolder } from "./volume-folder.js";
 
 /** Maximum attempts to bind a claim that others are changing. */
 const MAX_TRIES = 5;
@@ -116,8 +116,11 @@ export class LocalProvisioner {
       if (!volume) throw new VolumeError(`persistentvolume "${name}" not found`);
       if (!isBoundTo(volume, claim))
         throw new VolumeError(`persistentvolumeclaim "${key.name}" is not bound to "${name}" yet`);
-      requireVolumeFiles(this.#dataDir, key, volume.spec?.local?.path ?? "");
-      return volume;
+      const { local } = volume.spec ?? {};
+      if (!local) return volume;
+      const path = ownVolumeFolder(this.#dataDir, volume) ?? local.path;
+      requireVolumeFiles(this.#dataDir, key, path);
+      return { ...volume, spec: { ...volume.spec, local: { ...local, path } } };
     }
     throw new VolumeError(`persistentvolumeclaim "${key.name}" changes too often to be bound`);
   }
@@ -190,11 +193,12 @@ export class LocalProvisioner {
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) throw new VolumeError(`"${name}" is not a valid name for a volume`);
     await makeVolumeFolder(path);
-    const { reclaimPolicy } = storageClass ?? {};
+    const { reclaimPolicy, mountOptions } = storageClass ?? {};
     const nodeName = this.#nodeName;
     const node = await this.#client.get(NODES, { name: nodeName }, { signal });
     const nodeLabels = node.metadata.labels;
-    const volume = localVolume({ name, path, claim, reclaimPolicy, nodeName, nodeLabels });
+    const place = { name, path, nodeName, nodeLabels };
+    const volume = localVolume({ ...place, claim, reclaimPolicy, mountOptions });
     try {
       await this.#client.create(PERSISTENT_VOLUMES, volume, { signal });
       const message = `Successfully provisioned volume ${name}`;
@@ -226,13 +230,11 @@ export class LocalProvisioner {
   }
 
   #shouldDelete(volume: Stored<PersistentVolume>): boolean {
-    const { metadata, spec, status } = volume;
+    const { spec, status } = volume;
     return (
       status?.phase === "Released" &&
       spec?.persistentVolumeReclaimPolicy === "Delete" &&
-      metadata.annotations?.[PROVISIONED_BY] === LOCAL_PROVISIONER &&
-      spec.local?.path !== undefined &&
-      spec.local.path === volumeFolder(this.#dataDir, metadata.name) &&
+      ownVolumeFolder(this.#dataDir, volume) !== undefined &&
       nodeOfVolume(volume) === this.#nodeName
     );
   }
