@@ -251,12 +251,13 @@ function flagsOf({ flags }: StoreProcess): string[] {
 
 async function expectEtcdToRefuse(member: StoreProcess): Promise<void> {
   const { code, stderr } = await run(etcd, flagsOf(member));
-  expect(stderr).toContain("invalid datadir");
+  // This error comes from etcd's server, which embedding programs also run, and not from its `main`.
+  expect(stderr).toMatch(/cannot access data directory: open \S+\/\.touch: is a directory/);
   expect(code).toBe(1);
 }
 
 function giveBack({ dataDir }: StoreProcess): void {
-  rmSync(join(dataDir, "proxy"));
+  rmSync(join(dataDir, ".touch"), { recursive: true });
 }
 
 function waitForRefusal(member: StoreProcess): Promise<void> {

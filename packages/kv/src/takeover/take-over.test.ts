@@ -180,10 +180,19 @@ describe("takeOver()", () => {
     await run();
     await fenceEtcd(dataDir);
     await rm(join(dataDir, "member/sagong"), { recursive: true });
-    await expect(start()).rejects.toThrow(/may lack acknowledged writes.* remove .*proxy$/);
-    await rm(fencePath(dataDir));
+    await expect(start()).rejects.toThrow(
+      /may lack acknowledged writes.* remove the folder .*touch$/,
+    );
+    await rm(fencePath(dataDir), { recursive: true });
     await start();
     expect((await open()).keys).toEqual(["a"]);
+  });
+
+  it("does not take the file .touch of a killed etcd for a fence", async () => {
+    await writeFile(fencePath(dataDir), "");
+    await run();
+    await fenceEtcd(dataDir);
+    expect(await readdir(fencePath(dataDir))).toEqual(["README"]);
   });
 
   it("records the terms of etcd's last entry and last commit", async () => {

@@ -28,7 +28,7 @@ import { SnapshotFile } from "../backup/snapshot-file.js";
 import { randomId } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
-import { fencePath } from "../disk/etcd-fence.js";
+import { fencePath, isFenced } from "../disk/etcd-fence.js";
 import { nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.js";
 import { minTtlSeconds } from "../lease/min-ttl.js";
 import { readDatabaseFacts } from "./database-facts.js";
@@ -85,11 +85,10 @@ async function copyMember(
 ): Promise<void> {
   const { clock, logger } = dependencies;
   const startedMs = clock.monotonicMs();
-  const fence = fencePath(config.dataDir);
-  if (existsSync(fence)) {
+  if (isFenced(config.dataDir)) {
     throw new TakeoverRefusal(
       `Sagong has used it before, so etcd's files may lack acknowledged writes`,
-      `Put member/${TAKEOVER_FOLDER} back. To go on without those writes, remove ${fence}`,
+      `Put member/${TAKEOVER_FOLDER} back. To go on without those writes, remove the folder ${fencePath(config.dataDir)}`,
     );
   }
   // The caller compares the log's end again, which covers the time until the second lock.
