@@ -234,22 +234,49 @@ describe("a member whose data differs from its peers'", () => {
     await areAlike();
   }, 60_000);
 
-  it("stops all writes and changes nothing if no majority agrees", async () => {
-    const configs = await clusterConfigs(dir.path, 2, { corruptCheck: SOON });
-    await start(configs);
-    const [first, second] = members;
-    if (!first || !second) throw new Error("no members");
+  it("keeps accepting writes while a silent member may complete a majority", async () => {
+    await start(await clusterConfigs(dir.path, 3));
+    const [first, silent, third] = members;
+    if (!first || !silent || !third) throw new Error("no members");
     for (let i = 0; i < 10; i++) await put(first, i);
-    await stopMember(second);
-    await addDivergentWrite(second.config);
-    members[1] = await startMember(second.config, { logger });
-    await eventually(async () => (await alarmsOf(first)).length > 0 || undefined, "an alarm");
-    expect(await alarmsOf(first)).toEqual([{ memberId: 0n, alarm: AlarmType.CORRUPT }]);
-    await expect(
-      first.channel.unary(kv.put, PutRequest.create({ key: encodeUtf8("key-x") })),
-    ).rejects.toThrow("etcdserver: corrupt cluster");
-    expect([await countAt(first, true), await countAt(members[1], true)]).toEqual([10, 11]);
-  }, 60_000);
+    await areAlike();
+    await Promise.all([silent, third].map(stopMember));
+    await addDivergentWrite(third.config);
+    members[2] = await startMember({ ...third.config, comparesAfterStart: true }, { logger });
+    const waitForLine = (text: string) =>
+      vi.waitUntil(() => log.some(({ message }) => message.includes(text)), { timeout: 45_000 });
+    await waitForLine("a silent member must decide");
+    await put(first, 10);
+    // This member does not compare, so the repair needs another attempt of the third.
+    members[1] = await startMember({ ...silent.config, comparesAfterStart: false }, { logger });
+    await waitForLine("serving clients again");
+    await areAlike();
+    expect(await countAt(members[2], true)).toBe(11);
+  }, 120_000);
+
+  it.each([
+    ["at intervals", { corruptCheck: SOON }],
+    ["after a start", { comparesAfterStart: true }],
+  ])(
+    "stops all writes and changes nothing if no majority agrees %s",
+    async (_when, checks) => {
+      const configs = await clusterConfigs(dir.path, 2, checks);
+      await start(configs);
+      const [first, second] = members;
+      if (!first || !second) throw new Error("no members");
+      for (let i = 0; i < 10; i++) await put(first, i);
+      await stopMember(second);
+      await addDivergentWrite(second.config);
+      members[1] = await startMember(second.config, { logger });
+      await eventually(async () => (await alarmsOf(first)).length > 0 || undefined, "an alarm");
+      expect(await alarmsOf(first)).toEqual([{ memberId: 0n, alarm: AlarmType.CORRUPT }]);
+      await expect(
+        first.channel.unary(kv.put, PutRequest.create({ key: encodeUtf8("key-x") })),
+      ).rejects.toThrow("etcdserver: corrupt cluster");
+      expect([await countAt(first, true), await countAt(members[1], true)]).toEqual([10, 11]);
+    },
+    60_000,
+  );
 });
 
 describe("a member with the same history as its peers but different served data", () => {

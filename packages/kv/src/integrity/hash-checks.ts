@@ -6,8 +6,8 @@
  * A difference from the majority is reported through the log, so that the affected member sees it
  * in order with the other entries (repair.ts). If there is no majority, no data is changed, because
  * nobody knows what was acknowledged. A CORRUPT alarm with no member id then stops all writes, as
- * in etcd. The check after a start only logs an error, because it runs without an operator's
- * request.
+ * in etcd. The check after a start runs without an operator's request, so it raises the alarm only
+ * if all voters have answered. Otherwise it tries again: a silent one may complete a majority.
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
@@ -64,7 +64,7 @@ export class HashChecks {
     });
   }
 
-  /** Compares in the background, until a majority has answered. */
+  /** Compares in the background, until a majority has answered and the verdict is final. */
   checkInBackground(): void {
     const { logger, upToDate } = this.#options;
     this.#tasks.run("check hashes after the start", async () => {
@@ -74,7 +74,8 @@ export class HashChecks {
         if (this.#abortController.signal.aborted) return;
         try {
           await upToDate();
-          if (hasMajority(await this.#checkNow({ mayStopWrites: false }))) return;
+          const comparison = await this.#checkNow({ needsAllVoters: true });
+          if (hasMajority(comparison) && !dependsOnSilentVoter(comparison)) return;
         } catch (error) {
           why = errorText(error);
         }
@@ -126,7 +127,7 @@ export class HashChecks {
    * Acts only if a second comparison confirms the result. A member may have installed a snapshot
    * while the answers were being collected.
    */
-  async #checkNow({ mayStopWrites } = { mayStopWrites: true }): Promise<Comparison> {
+  async #checkNow({ needsAllVoters } = { needsAllVoters: false }): Promise<Comparison> {
     const { logger, compare, report, alarmAll } = this.#options;
     const first = await compare();
     const { answers, revision } = first;
@@ -143,8 +144,8 @@ export class HashChecks {
     if (verdict.kind === "alike") return second;
     const hashes = second.answers.map(({ memberId, hash }) => `${idText(memberId)}=${hash}`);
     const found = { revision: second.revision, of: second.subject, hashes: hashes.join(",") };
-    if (verdict.kind === "undecided" && !mayStopWrites) {
-      logger.error("members' data differ, and no majority agrees: nothing was repaired", found);
+    if (needsAllVoters && dependsOnSilentVoter(second)) {
+      logger.error("members' data differ, and a silent member must decide which is right", found);
       return second;
     }
     if (verdict.kind === "undecided") {
@@ -162,6 +163,10 @@ export class HashChecks {
     // The delay ends early only when the member closes.
     await sleep(this.#options.clock, ms, this.#abortController.signal);
   }
+}
+
+function dependsOnSilentVoter({ verdict, answers, voterCount }: Comparison): boolean {
+  return verdict.kind === "undecided" && answers.filter((one) => one.isVoter).length < voterCount;
 }
 
 function hasMajority({ answers, voterCount }: Comparison): boolean {
