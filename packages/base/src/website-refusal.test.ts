@@ -20,6 +20,14 @@ describe("rejecting requests from websites", () => {
     expect(foreign.filter((host) => hostRefusal(host))).toEqual(foreign);
   });
 
+  it("recognises the read of a page that has replaced its user agent", () => {
+    const page = { host: "example.com", "user-agent": "curl/8", "accept-language": "" };
+    expect(websiteRefusal({ method: "GET", headers: page })).toContain('Host is "example.com"');
+    expect(websiteRefusal({ method: "POST", headers: page })).toBeUndefined();
+    const nodeFetch = { ...page, "accept-language": "*", "sec-fetch-mode": "cors" };
+    expect(websiteRefusal({ method: "GET", headers: nodeFetch })).toBeUndefined();
+  });
+
   it("accepts any host from other programs, except on a loopback address", () => {
     const at = (localAddress: string) =>
       websiteRefusal({ headers: { host: "example.com" }, socket: { localAddress } });

@@ -13,10 +13,13 @@ const BROWSER_ENGINE = /\b(?:AppleWebKit|Gecko)\//;
 const LOOPBACK = /^(?:(?:::ffff:)?127\.|::1$)/;
 
 interface WebRequest {
+  readonly method?: string | undefined;
   readonly headers: {
     readonly host?: string | undefined;
     readonly origin?: string | undefined;
     readonly "user-agent"?: string | undefined;
+    readonly "accept-language"?: string | undefined;
+    readonly "sec-fetch-mode"?: string | undefined;
   };
   /** On a loopback address, the `Host` of all clients is checked. Otherwise only that of browsers. */
   readonly socket?: { readonly localAddress?: string | undefined };
@@ -33,14 +36,24 @@ interface Allowed {
  * reach this one under any name, unless they use a browser.
  */
 export function websiteRefusal(
-  { headers: { origin, host = "", "user-agent": agent = "" }, socket }: WebRequest,
+  request: WebRequest,
   { isOriginAllowed = false, isHostAllowed = false }: Allowed = {},
 ): string | undefined {
+  const { origin, host = "" } = request.headers;
   if (origin !== undefined && !isOriginAllowed && !LOCAL_ORIGIN.test(origin)) {
     return `Origin is ${JSON.stringify(origin)}, expected none or a page of localhost`;
   }
-  const isBrowser = origin !== undefined || BROWSER_ENGINE.test(agent);
-  if (isHostAllowed || !(isBrowser || LOOPBACK.test(socket?.localAddress ?? ""))) return undefined;
+  const isLoopback = LOOPBACK.test(request.socket?.localAddress ?? "");
+  if (isHostAllowed || !(isLoopback || isFromBrowser(request))) return undefined;
   if (PRIVATE_NAME.test(host.toLowerCase().replace(/:\d*$/, ""))) return undefined;
   return `Host is ${JSON.stringify(host)}, expected localhost, an address, or a name in .localhost, .local, .internal or .test`;
+}
+
+function isFromBrowser({ method, headers }: WebRequest): boolean {
+  if (headers.origin !== undefined || BROWSER_ENGINE.test(headers["user-agent"] ?? "")) return true;
+  // A page's reads of its own name have no `Origin`, and it may replace `User-Agent`. It cannot remove
+  // `Accept-Language`. Node's `fetch` also sends that header, but with `Sec-Fetch-Mode`, which a
+  // website cannot send without TLS (Fetch Metadata §3).
+  const isRead = method === "GET" || method === "HEAD";
+  return isRead && headers["accept-language"] !== undefined && !headers["sec-fetch-mode"];
 }

@@ -211,6 +211,7 @@ describe("HTTP on the client port", () => {
     const access = new WebAccess({ guardedPrefix: "/registry/" });
     const refusalOf = (peer: string): string | undefined =>
       access.checkWebsiteRequest({
+        method: "GET",
         peer,
         isSecure: false,
         headers: { host: "one.example.com:2381" },

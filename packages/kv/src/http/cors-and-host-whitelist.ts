@@ -31,10 +31,11 @@ export class WebAccess {
 
   /** Returns the error text if a website that the flags do not name has caused the request. */
   checkWebsiteRequest({
+    method,
     headers,
     isSecure,
     peer,
-  }: Pick<HttpRequest, "headers" | "isSecure" | "peer">): string | undefined {
+  }: Pick<HttpRequest, "method" | "headers" | "isSecure" | "peer">): string | undefined {
     const { origin = "", host = "" } = headers;
     // WebSocket libraries send the store's own address as the origin. The store has no pages.
     const isOwnOrigin = origin === `${isSecure ? "https" : "http"}://${host}`;
@@ -45,7 +46,7 @@ export class WebAccess {
     // A client that connects to a loopback address has a loopback address itself.
     const localAddress = this.#isGuarded ? peer.replace(/:\d+$/, "") : undefined;
     const isHostAllowed = isSecure || isListed(this.#hosts, hostNameOf(host));
-    const request = { headers, socket: { localAddress } };
+    const request = { method, headers, socket: { localAddress } };
     const refusal = websiteRefusal(request, { isOriginAllowed, isHostAllowed });
     if (refusal === undefined || this.#isGuarded) return refusal;
     return `${refusal}. To allow a website, name its origin in --cors and the store's host in --host-whitelist`;

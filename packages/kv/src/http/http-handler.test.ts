@@ -206,6 +206,12 @@ describe("browsers", () => {
     expect(await open.ask("/health", "GET", headers)).toMatchObject({ status: 200, origin: "*" });
   });
 
+  it("cannot read metrics under a website's name with another user agent", async () => {
+    const { ask } = await start();
+    const headers = { host, "user-agent": "curl/8", "accept-language": "en" };
+    expect((await ask("/metrics", "GET", headers)).status).toBe(403);
+  });
+
   it.each([
     { host },
     { host: "10.0.0.1:2379", ...CHROME },

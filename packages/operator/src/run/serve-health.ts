@@ -1,6 +1,6 @@
 /** Serves an operator's health and metrics over HTTP, for probes and Prometheus. */
 import { createServer } from "node:http";
-import { type MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
+import { type MetricsRegistry, PROMETHEUS_TEXT, websiteRefusal } from "@sagong/base";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 
 const HEALTH: readonly (string | undefined)[] = ["/healthz", "/livez"];
@@ -16,6 +16,9 @@ export function serveHealth(
     const answer = (code: number, body: string, type = "text/plain; charset=utf-8"): void => {
       response.writeHead(code, { "content-type": type }).end(body);
     };
+    // Without the socket, only browsers are checked: a sidecar forwards any host name over loopback.
+    const refusal = websiteRefusal({ method: request.method, headers: request.headers });
+    if (refusal !== undefined) return answer(403, `${refusal}\n`);
     if (request.method !== "GET") return answer(405, "method not allowed\n");
     if (HEALTH.includes(path)) return answer(200, "ok");
     if (path === "/readyz") {
