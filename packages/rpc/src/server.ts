@@ -47,6 +47,8 @@ export interface ServerTls extends TlsPair {
   readonly protocol?: TlsProtocol | undefined;
   /** Returns why a client with a valid certificate is refused; undefined if it is accepted. */
   readonly refusalOf?: (client: VerifiedPeer) => Refusal | Promise<Refusal>;
+  /** Applies `refusalOf` to open connections every two seconds. Default: only if `current` has changed. */
+  readonly repeatsRefusal?: boolean;
   readonly onRefused?: (client: RefusedClient) => void;
 }
 

@@ -28,7 +28,7 @@ export async function runLongLife(site, { days }, report) {
     console.log(`day ${clock.days}: ${renewed.length} of ${credentials.length} were renewed`);
   }
   for (const component of findExits()) report.fail(`${component} has exited`);
-  // An open connection outlives its certificates. Only a new one shows what a client has loaded.
+  // An open connection to the store outlives its certificates. Only a new one shows what a client has loaded.
   for (const server of ["store", "apiserver"]) {
     for (const name of CONTROL_PLANE) {
       await signalComponent(cluster, name, server);

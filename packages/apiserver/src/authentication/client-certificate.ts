@@ -39,6 +39,23 @@ export class CertificateAuthenticator implements Authenticator {
   }
 }
 
+/**
+ * A connection can outlive its certificate. Its requests then count like those of a new connection,
+ * because kube-apiserver verifies the certificate for each request.
+ */
+export function dropExpiredCertificate(request: SentRequest, nowMs: number): SentRequest {
+  if (nowMs <= (request.peerIdentity?.expiresMs ?? Infinity)) return request;
+  const { url, headers, shownCertificate: shown } = request;
+  return {
+    url,
+    headers,
+    fieldsOf: (name) => request.fieldsOf(name),
+    takeConnection: request.takeConnection,
+    peerIdentity: undefined,
+    shownCertificate: { raw: shown?.raw ?? new Uint8Array(), fault: "CERT_HAS_EXPIRED" },
+  };
+}
+
 function rejectUnverified({ shownCertificate: shown }: SentRequest): undefined {
   if (shown?.fault === undefined) return;
   throw new AuthenticationError(`the client certificate is not valid: ${shown.fault}`);

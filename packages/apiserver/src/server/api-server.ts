@@ -34,6 +34,7 @@ import {
 import type { RequestAudit } from "../audit/request-audit.js";
 import { ANONYMOUS } from "../authentication/anonymous.js";
 import type { AuthenticatorChain } from "../authentication/authenticator.js";
+import { dropExpiredCertificate } from "../authentication/client-certificate.js";
 import { defaultAuthentication } from "../authentication/default-authentication.js";
 import { impersonate } from "../authentication/impersonation.js";
 import { REQUEST_TIMEOUT_MS } from "../registry/write-queues.js";
@@ -330,12 +331,12 @@ export class ApiServer {
   async #authenticate(exchange: RequestExchange): Promise<User> {
     let sender: User | undefined;
     const { expiresMs } = exchange.request.peerIdentity ?? {};
+    const nowMs = this.#dependencies.clock.wallMs();
+    const request = dropExpiredCertificate(exchange.request, nowMs);
     try {
-      sender = await this.#authenticator.authenticate(exchange.request);
+      sender = await this.#authenticator.authenticate(request);
       if (expiresMs !== undefined)
-        this.#metrics.recordCertificateLifetime(
-          (expiresMs - this.#dependencies.clock.wallMs()) / 1_000,
-        );
+        this.#metrics.recordCertificateLifetime((expiresMs - nowMs) / 1_000);
       return sender;
     } finally {
       exchange.audit = beginAudit(this.#dependencies.audit, sender, exchange);

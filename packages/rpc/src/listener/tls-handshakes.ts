@@ -141,7 +141,7 @@ function refuse(socket: TLSSocket, client: RefusedClient, { onRefused }: ServerT
   socket.destroy();
 }
 
-/** Applies the rules again when the files have changed, so that a revoked certificate loses its connections. */
+/** Applies the rules again to open connections, so that a revoked certificate loses its connections. */
 class AcceptedClients {
   readonly #tls: ServerTls;
   readonly #clock: Clock;
@@ -167,7 +167,7 @@ class AcceptedClients {
     this.#timer = this.#clock.schedule(RECHECK_MS, () => {
       this.#schedule();
       const files = this.#tls.current?.();
-      if (files === this.#checkedFiles) return;
+      if (files === this.#checkedFiles && !this.#tls.repeatsRefusal) return;
       this.#checkedFiles = files;
       for (const [socket, client] of this.#clients) {
         // A decision that needs a name server is not repeated: its failure must not end a connection.

@@ -42,6 +42,7 @@ export async function openListeners(
   const { store, certificates, trustedCa, clients, clock, logger, opened } = dependencies;
   const { pki, current } = certificates;
   const serving = addTrustedCa(trustedCa, certificates, options.servingCertificate);
+  const isRevoked = followRevocations(pkiDir, { clock });
   const server = await ApiServer.listen(
     {
       host,
@@ -60,7 +61,7 @@ export async function openListeners(
     },
     {
       ...dependencies,
-      isRevoked: followRevocations(pkiDir, { clock }),
+      isRevoked,
       isStoreReady: () => isReady(store),
       keySharing: options.sharesKeys === true ? createKeySharing(pkiDir, store) : undefined,
     },
@@ -75,6 +76,7 @@ export async function openListeners(
     {
       pki,
       current,
+      isRevoked,
       clock,
       logger,
       turns: dependencies,
