@@ -114,3 +114,22 @@ it.each([
     );
   },
 );
+
+it.each([
+  ["r.test refuses access to shop:1 without credentials, or does not have it: denied", true],
+  ["r.test gave no token without credentials: status 401", true],
+  ["r.test refuses access to shop:1 for user ann: wrong password", false],
+])("AnswerMask keeps the node's message: %s", async (message, isStrict) => {
+  const containerStatuses = [
+    {
+      state: { waiting: { message } },
+      lastState: { terminated: { message: "token canary-12345" } },
+    },
+  ];
+  const spec = { restartPolicy: "Always", containers: [] };
+  const answer = { about: "pod/web", isWell: false, text: "", evidence: [message, "canary-12345"] };
+  const mask = new AnswerMask();
+  mask.noteResponse({ metadata: { name: "web" }, spec, status: { containerStatuses } });
+  await mask.readForPodsIn(answer, {} as ApiCalls);
+  expect(mask.hideInExplanation(answer, isStrict).evidence).toEqual([message, "***"]);
+});

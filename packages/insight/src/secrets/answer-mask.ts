@@ -114,7 +114,7 @@ export class AnswerMask {
   async readForPodsIn(result: object, calls: Pick<ApiCalls, "get" | "warn">): Promise<void> {
     const words = new Set(writeJson([result, this.#podsWithLogs]).match(/[\w.-]+/g));
     const pods = this.#pods.filter(({ metadata }) => words.has(metadata.name ?? ""));
-    for (const pod of pods) this.add(pod);
+    for (const pod of pods) this.add(withoutNodeMessages(pod));
     const named = pods
       .flatMap((pod) => referencesOf(PODS, pod))
       .filter(
@@ -197,6 +197,16 @@ export class AnswerMask {
     // The filter is first, because a masked word no longer tells that a credential is near.
     return walk(this.#filter.hideInAnswer(answer), "", false) as object; // An object stays an object.
   }
+}
+
+/** The node's messages may speak of credentials. Only a termination message is the pod's own output. */
+function withoutNodeMessages({ status, ...pod }: Pod): KubeObject & { readonly status: object } {
+  const statuses = [status?.initContainerStatuses ?? [], status?.containerStatuses ?? []].flat();
+  const ends = statuses.flatMap(({ state, lastState }) => [
+    state?.terminated,
+    lastState?.terminated,
+  ]);
+  return { ...pod, status: { ends } };
 }
 
 /** A reader needs names to ask further, and everybody who may list an object sees its name. */

@@ -8,7 +8,7 @@ const WORD =
   /pass(?:word|wd|phrase|code)|(?:require|master|root|bind|store|key|db)pass|masterauth|secret|token|credential|authorization|(?:api|access|private|account|encryption|signing|license|master)[ _.-]?key|identified by|(?<![a-z])(?:pass|pwd|pw|psk|auth|creds|cookie|bearer)(?![a-z])/gi;
 /** Phrases that name a Secret or a failure, and the words with which reports describe a hidden value. */
 const HARMLESS =
-  /\bsecrets? "[\w.-]+" (?:not found|is forbidden)|\bfind key [\w.-]+ in Secret\b|(?<![\w/])secret\/[a-z\d.-]+|\/run\/secrets\/[\w./-]*|\bpassword authentication failed|(?<![\w.-])[\w.-]+(?:=(?:\$\(\w+\)|\$\{\w+\}|…)(?!\S)|: (?:changed|new|gone)$)/gi;
+  /\bsecrets? "[\w.-]+" (?:not found|is forbidden)|\bfind key [\w.-]+ in Secret\b|(?<![\w/])secret\/[a-z\d.-]+|\/run\/secrets\/[\w./-]*|\bpassword authentication failed|\b(?:no token )?without credentials(?=, or does not have it|: status \d)|(?<![\w.-])[\w.-]+(?:=(?:\$\(\w+\)|\$\{\w+\}|…)(?!\S)|: (?:changed|new|gone)$)/gi;
 /** A name, a path or an image alone has no room for a value. */
 const NAME =
   /^[\w./-]*$|^system:[\w:.-]+$|^[\w.-]+(?::\d+)?\/[\w./-]+(?::[\w.-]+)?(?:@sha256:\w+)?$/;
