@@ -72,6 +72,16 @@ describe("predictChange() with apps that are set aside", () => {
     expect(namesOf(breaks)).toEqual(["deployment/batch"]);
   });
 
+  it.each([
+    ["a deleted secret", remove(SECRETS, { ...DEFAULT, name: "batch" })],
+    ["a deleted config map", remove(CONFIG_MAPS, { ...DEFAULT, name: "settings" })],
+    ["a new app without its secret", put(DEPLOYMENTS, app("notes", "1m"))],
+  ])("leaves nothing unchecked for %s", async (_title, change) => {
+    const outcome = JSON.stringify(await outcomeOf(cluster, change));
+    expect(outcome).toContain('"missing":');
+    expect(outcome).not.toContain("could not be copied");
+  });
+
   it("counts their pods on the nodes", async () => {
     const { waiting, nodes } = await outcomeOf(
       cluster,

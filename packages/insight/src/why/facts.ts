@@ -204,6 +204,13 @@ export class Facts {
     return reply?.kind === "objects" ? (reply.items as readonly Stored<T>[]) : undefined; // The reply has this type.
   }
 
+  /** Objects to suggest. A fork lists no secrets on purpose, which leaves nothing unchecked. */
+  listForHints(resource: Resource, namespace: string | undefined): readonly Stored[] {
+    if (!this.isPrediction) return this.list(resource, namespace) ?? [];
+    const reply = this.#ask({ kind: "list", resource, namespace });
+    return reply?.kind === "objects" ? (reply.items as readonly Stored[]) : []; // They are from a server.
+  }
+
   /** The objects that a selector matches. The server sends no others. */
   select<T extends KubeObject>(
     resource: Resource<T>,

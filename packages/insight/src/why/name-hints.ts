@@ -13,7 +13,8 @@ export function nameHints(
   resource: Resource,
   { namespace, name }: ObjectKey,
 ): readonly string[] {
-  const known = (facts.list(resource, namespace) ?? [])
+  const known = facts
+    .listForHints(resource, namespace)
     .map(({ metadata }) => metadata.name)
     .filter((one) => one !== name && !one.startsWith("sh.helm.release."));
   const related = known
