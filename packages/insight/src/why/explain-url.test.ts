@@ -1,8 +1,16 @@
-import { GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, INGRESSES, NETWORK_POLICIES } from "@sagong/api";
+import {
+  GATEWAY_CLASSES,
+  GATEWAYS,
+  HTTP_ROUTES,
+  INGRESSES,
+  NETWORK_POLICIES,
+  NODES,
+  SERVICES,
+} from "@sagong/api";
 import { expect, it } from "vitest";
 import { type Answer, firstCause } from "./answer.js";
 import { explainUrl } from "./explain-url.js";
-import { object, sentencesOf } from "./testing/given-objects.js";
+import { CRASHING, object, sentencesOf } from "./testing/given-objects.js";
 import {
   certificate,
   pastChange,
@@ -11,6 +19,7 @@ import {
   shop,
   type ShopChanges,
   systemEndpoint,
+  workload,
 } from "./testing/given-shop.js";
 import { judgeCluster } from "./testing/why-of.js";
 
@@ -140,4 +149,51 @@ it("follows a request through a gateway", () => {
   expect(causeOf("https://admin.example.com", [certificate({ hosts: ["a.test"] })])).toContain(
     "not for admin.example.com",
   );
+});
+
+const PUBLISHED = {
+  type: "LoadBalancer",
+  ports: [{ port: 81, targetPort: 8080, nodePort: 30_080 }],
+};
+const HOST_PORT = {
+  containers: [{ name: "main", ports: [{ containerPort: 8080, hostPort: 8000 }] }],
+};
+const DOORS = [
+  object(NODES, "b", { status: { addresses: [{ address: "192.0.2.2" }] } }),
+  object(SERVICES, "web", {
+    spec: { ...PUBLISHED, selector: { app: "web" }, externalIPs: ["192.0.2.4"] },
+    status: { loadBalancer: { ingress: [{ ip: "192.0.2.3" }] } },
+  }),
+  object(SERVICES, "sagong-ingress", {
+    metadata: { namespace: "kube-system" },
+    spec: { ports: [{ port: 80, nodePort: 30_001 }] },
+  }),
+  { ...systemEndpoint("sagong-ingress", "b"), ports: [{ port: 10_080 }] },
+  ...workload("web", HOST_PORT),
+];
+
+it.each([
+  ["http://localhost:30080", "service/web has the node port 30080"],
+  ["http://192.0.2.2:30080", "service/web has the node port 30080"],
+  ["http://b:30080", "service/web has the node port 30080"],
+  ["http://shop.example.com:30080/api", "service/web has the node port 30080"],
+  ["http://192.0.2.3:81", "service/web has the address 192.0.2.3:81"],
+  ["http://192.0.2.4:81", "service/web has the address 192.0.2.4:81"],
+  ["http://127.0.0.1:8000", "pod/web-1-x has the host port 8000"],
+])("follows %s to its pod", (url, step) => {
+  const working = follow(url, { objects: DOORS });
+  expect(sentencesOf(working).slice(0, 2)).toEqual([`${url} has no fault on its way`, step]);
+  const broken = follow(url, { objects: [...DOORS, ...workload("web", HOST_PORT, CRASHING)] });
+  expect(firstCause(broken).text).toMatch(/^keeps crashing/);
+});
+
+it.each([
+  ["http://localhost:3000", "could not be followed"],
+  ["http://192.0.2.2:8000", "could not be followed"],
+  ["http://192.0.2.9", "could not be followed"],
+  ["https://www.elsewhere.test", "could not be followed"],
+  ["http://web.localhost:10008", "has a fault on its way"],
+  ["http://localhost:30001", "has a fault on its way"],
+])("claims a missing rule only if the request is for the ingress: %s", (url, text) => {
+  expect(follow(url, { objects: DOORS })).toMatchObject({ isWell: false, text });
 });

@@ -1,14 +1,28 @@
 /** Explains a URL: follows a request's way through the cluster's objects. Sends no request. Pure. */
 import { NAMESPACES, SERVICES } from "@sagong/api";
-import type { Entry, PatternCompiler } from "@sagong/network/ingress/routes";
+import { CONTROLLER_NAME } from "@sagong/api/kinds";
+import { similarNames } from "@sagong/base";
+import {
+  type Entry,
+  intersectHostnames,
+  type PatternCompiler,
+} from "@sagong/network/ingress/routes";
 import { parseServiceHost } from "../references/service-addresses.js";
-import type { Answer } from "./answer.js";
+import { type Answer, formatList, problemAnswer } from "./answer.js";
 import type { Facts } from "./facts.js";
 import { withFieldChanges } from "./field-change.js";
 import { coversHost } from "./network/explain-certificate.js";
-import { findRule, readRoutingObjects, type RoutingObjects } from "./network/find-route.js";
+import { controllerOf } from "./network/explain-ingress.js";
+import {
+  findRule,
+  hostsOf,
+  readRoutingObjects,
+  type RoutingObjects,
+} from "./network/find-route.js";
 import { followFromInside, type ServiceRequest } from "./network/follow-from-inside.js";
 import { followFromOutside } from "./network/follow-from-outside.js";
+import { findNode, followPort } from "./network/follow-port.js";
+import { explainLostRule } from "./network/lost-rule.js";
 
 export interface UrlQuestion {
   /** The URL as the answer shows it. */
@@ -32,29 +46,69 @@ export function explainUrl(
   url: UrlQuestion,
   compilePattern: PatternCompiler,
 ): Answer {
-  const { result: steps, unchecked } = facts.trackUnchecked(() => {
+  const { result, unchecked } = facts.trackUnchecked(() => {
     const objects = readRoutingObjects(facts, { ...url, compilePattern });
-    const target = { ...url, scheme: url.scheme ?? defaultScheme(objects, url) };
-    const hasOwnRule = findRule(objects.rules, target)?.route.host === url.host;
-    const request = hasOwnRule ? undefined : serviceRequestOf(facts, url);
-    if (request) return followFromInside(facts, request);
-    if (url.port !== undefined && url.port !== PORTS[target.scheme])
-      facts.noteUnchecked(`whether port ${url.port} leads to the ingress controller`);
-    return followFromOutside(facts, objects, target);
+    return { followed: followUrl(facts, url, objects), hosts: [...hostsOf(objects)] };
   });
+  const steps = result.followed ?? [explainUnknownAddress(url, result.hosts)];
   const causes = steps.map((step) => withFieldChanges(facts, step));
   const problems = causes.filter(({ isWell }) => !isWell);
   return {
     about: url.text,
     isWell: problems.length === 0,
-    text: verdictOf(causes, problems),
+    text: result.followed?.length ? verdictOf(problems) : "could not be followed",
     causes,
     ...(unchecked.length > 0 && { unchecked }),
   };
 }
 
-function verdictOf(steps: readonly Answer[], problems: readonly Answer[]): string {
-  if (steps.length === 0) return "could not be followed";
+/** Undefined if nothing shows that the address belongs to this cluster. */
+function followUrl(
+  facts: Facts,
+  url: UrlQuestion,
+  objects: RoutingObjects,
+): readonly Answer[] | undefined {
+  const { host } = url;
+  const target = { ...url, scheme: url.scheme ?? defaultScheme(objects, url) };
+  const rule = findRule(objects.rules, target);
+  const request = rule?.route.host === host ? undefined : serviceRequestOf(facts, url);
+  if (request && findNode(facts, host) === undefined) return followFromInside(facts, request);
+  const port = url.port ?? PORTS[target.scheme];
+  const isUsualPort = port === PORTS[target.scheme];
+  const hosts = hostsOf(objects);
+  const isNamed = hosts.values().some((one) => intersectHostnames(one, host) === host);
+  // The service or pod of another controller looks like any other.
+  const isOfOther =
+    rule &&
+    ("ingress" in rule ? controllerOf(facts, rule.ingress) !== CONTROLLER_NAME : facts.isForeign);
+  const skipsPorts = isUsualPort ? isNamed || isOfOther : isNamed && isOfOther;
+  const atPort = skipsPorts ? undefined : followPort(facts, { ...url, port });
+  if (typeof atPort === "object") return atPort;
+  const isMeant = (): unknown =>
+    rule ?? similarNames(host, hosts)[0] ?? explainLostRule(facts, objects, target);
+  const isListener = objects.gateways.some(({ spec }) =>
+    spec.listeners.some((one) => one.port === port),
+  );
+  if (!atPort && !isNamed && !((isUsualPort || isListener) && isMeant())) return undefined;
+  if (!atPort && !isUsualPort)
+    facts.noteUnchecked(`whether port ${port} leads to the ingress controller`);
+  return followFromOutside(facts, objects, target);
+}
+
+function explainUnknownAddress({ host, port }: UrlQuestion, hosts: readonly string[]): Answer {
+  const text =
+    "is not the address of an ingress, route, service or host port, so it may belong to something else";
+  return problemAnswer(port === undefined ? host : `${host}:${port}`, text, {
+    isGuess: true,
+    help: [
+      port === undefined && hosts.length > 0
+        ? `use a host that has a rule: ${formatList(hosts)}`
+        : "list the addresses of this cluster: sagong get ingresses,services -A",
+    ],
+  });
+}
+
+function verdictOf(problems: readonly Answer[]): string {
   if (problems.length === 0) return "has no fault on its way";
   return problems.every(({ isGuess }) => isGuess)
     ? "may have a fault on its way"

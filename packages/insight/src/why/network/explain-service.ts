@@ -76,7 +76,7 @@ function explainClosedByPolicies(facts: Facts, service: Stored<Service>): Answer
 }
 
 /** Explains the last event about an address that a node's proxy cannot serve. */
-function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefined {
+export function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefined {
   const about = nameOf("service", service);
   const last = facts.lastEvent(service, "FailedToProxy");
   const { message } = last ?? {};

@@ -86,6 +86,14 @@ export function readRoutingObjects(facts: Facts, options: RoutingOptions): Routi
   return { ingresses, gateways, httpRoutes, rules, rulesOf };
 }
 
+/** The hosts that ingresses and routes name. */
+export function hostsOf({ ingresses, httpRoutes }: RoutingObjects): ReadonlySet<string> {
+  return new Set([
+    ...ingresses.flatMap(({ spec }) => (spec?.rules ?? []).flatMap((one) => one.host ?? [])),
+    ...httpRoutes.flatMap(({ spec }) => spec.hostnames ?? []),
+  ]);
+}
+
 /** The objects of all namespaces, or those of one namespace if the user may not read all. */
 export function listVisible<T extends KubeObject>(
   facts: Facts,

@@ -33,7 +33,13 @@ import {
   explainCertificates,
   explainClass,
 } from "./explain-ingress.js";
-import { findRule, type RequestTarget, type RoutingObjects, type Rule } from "./find-route.js";
+import {
+  findRule,
+  hostsOf,
+  type RequestTarget,
+  type RoutingObjects,
+  type Rule,
+} from "./find-route.js";
 import { type BackendUse, followBackend } from "./follow-backend.js";
 import { explainLostRule } from "./lost-rule.js";
 
@@ -266,9 +272,10 @@ function noteOutside(
 /** Explains why no rule gets the request. */
 function explainMissingRule(
   facts: Facts,
-  { ingresses, httpRoutes, rules }: RoutingObjects,
+  objects: RoutingObjects,
   target: RequestTarget,
 ): readonly Answer[] {
+  const { httpRoutes, rules } = objects;
   const { host, path, scheme } = target;
   const ofHost = rules.filter(
     ({ route }) => route.host !== "" && intersectHostnames(route.host, host) === host,
@@ -302,10 +309,7 @@ function explainMissingRule(
   );
   if (detached.length > 0)
     return detached.map((route) => explainDetachedRoute(facts, route, target));
-  const hosts = new Set([
-    ...ingresses.flatMap(({ spec }) => (spec?.rules ?? []).flatMap((one) => one.host ?? [])),
-    ...httpRoutes.flatMap(({ spec }) => spec.hostnames ?? []),
-  ]);
+  const hosts = hostsOf(objects);
   const similar = similarNames(host, hosts);
   const known = similar.length > 0 ? similar : [...hosts];
   const help = [
