@@ -41,7 +41,7 @@ import {
 import { gapsText, healthySummary } from "./why/summary-text.js";
 import { readOverview } from "./why/overview.js";
 import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.js";
-import { resolveWorkloadName } from "./why/workload-words.js";
+import { findApp, resolveWorkloadName } from "./why/workload-words.js";
 
 interface WhyFlags extends SelectionFlags, SchedulerFlags {
   readonly nodes: boolean;
@@ -152,18 +152,28 @@ async function explainEverything(
 /** With a `view`, prints the answers, also if one of the objects cannot be read. */
 async function explainNamed(
   session: Session,
-  { words, flags }: { readonly words: readonly string[]; readonly flags: WhyFlags },
+  {
+    words,
+    flags,
+  }: {
+    readonly words: readonly string[];
+    readonly flags: WhyFlags & Pick<ConnectionFlags, "namespace">;
+  },
   view: ExplanationView | undefined,
 ): Promise<Findings> {
   const [word = ""] = words;
   if (words.some(hasScheme)) return explainUrl(session, words, view);
   const chosen = await namedObjects(session, words, flags).catch((error: unknown) => {
-    const groups = session.resources.listableResources().map(({ group }) => group);
-    if (error instanceof UnknownTypeError && words.length === 1 && looksLikeHost(word, groups))
-      return undefined;
+    if (error instanceof UnknownTypeError && words.length === 1) return error;
     throw error;
   });
-  if (!chosen) return explainUrl(session, words, view);
+  if (chosen instanceof UnknownTypeError) {
+    const apiGroups = session.resources.listableResources().map(({ group }) => group);
+    if (looksLikeHost(word, apiGroups)) return explainUrl(session, words, view);
+    const app = /^[a-z\d-]+$/.test(word) && (await findApp(word, session, flags.namespace));
+    if (!app) throw chosen;
+    return explainEverything(session, { ...flags, ...app }, view);
+  }
   const inquiry = new Inquiry(withSchedulerSettings(session, flags), {
     searchesLogs: chosen.length === 1,
     samplesNodes: chosen.length === 1 && view?.nodes === false,

@@ -4,6 +4,7 @@ import type { DaemonSet, Deployment } from "@sagong/api/gen/apps-v1";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
+import { findInternalAnnotation } from "@sagong/api/kinds";
 import { compareText } from "@sagong/base";
 import { type ObjectState, stateRank } from "../state/row-state.js";
 import type { AnswerSubject } from "../why/answer.js";
@@ -136,5 +137,9 @@ function addressesOf(object: KubeObject, localPorts: LocalPorts): readonly strin
   const { spec, status } = object as Service;
   const [{ ip, hostname } = {}] = status?.loadBalancer?.ingress ?? [];
   const host = hostname ?? (ip?.includes(":") ? `[${ip}]` : ip);
-  return host === undefined ? [] : (spec?.ports ?? []).map(({ port }) => `${host}:${port}`);
+  // Only the user knows the address at which a node is reached.
+  return (spec?.ports ?? []).flatMap(({ port, nodePort }) => {
+    if (host !== undefined) return `${host}:${port}`;
+    return nodePort && !findInternalAnnotation(object) ? `node port ${nodePort}` : [];
+  });
 }

@@ -34,6 +34,7 @@ const MARKS: Readonly<Record<ObjectState, string>> = {
 };
 const MAX_INCIDENTS = 5;
 const MAX_APPS = 15;
+const MAX_ADDRESSES = 2;
 const BAR_LENGTH = 10;
 const LAYOUT = { minWidth: 0, padding: 2 };
 
@@ -134,13 +135,14 @@ function answerLine(state: ObjectState, answer: Answer, { style }: StatusView): 
 function appLines(apps: readonly App[], { style, nowMs }: StatusView): readonly string[] {
   if (apps.length === 0) return [];
   const rows = apps.map(({ name, state, pods, release, chart = "", addresses }): Row => {
-    const [first, ...others] = addresses;
+    const shown = addresses.slice(0, MAX_ADDRESSES).map(({ text }) => text);
+    const hidden = addresses.length - shown.length;
     return [
       `${styleState(MARKS[state], state, style)} ${name}`,
       styleState(state, state, style),
       `${pods.ready}/${pods.wanted}`,
       release ? `${release.number}, ${ageOf(release.startedAt, nowMs)} ago` : chart,
-      `${first?.text ?? ""}${others.length > 0 ? ` and ${others.length} more` : ""}`,
+      `${shown.join(", ")}${hidden > 0 ? ` and ${hidden} more` : ""}`,
     ];
   });
   return tableLines([["  APP", "STATE", "PODS", "RELEASE", "ADDRESS"].map(style.dim), ...rows]);

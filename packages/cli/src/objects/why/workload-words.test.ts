@@ -1,7 +1,7 @@
 import { ApiError, type Resource } from "@sagong/api";
 import { UnknownTypeError } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { resolveWorkloadName } from "./workload-words.js";
+import { findApp, resolveWorkloadName } from "./workload-words.js";
 
 const unknown = new UnknownTypeError("api", []);
 
@@ -32,4 +32,16 @@ it("resolveWorkloadName() lists the candidates if several workloads have the nam
 it("resolveWorkloadName() rethrows the unknown-type error if the argument is not a workload name", async () => {
   await expect(resolveAmongKinds([])).rejects.toBe(unknown);
   await expect(resolveAmongKinds(["Deployment"], ["api", "web"])).rejects.toBe(unknown);
+});
+
+it.each([
+  ["default", { namespace: "default" }],
+  ["blog", { selector: "helm.sh/chart,app.kubernetes.io/instance=blog" }],
+  ["deploymnts", undefined],
+])("findApp() knows the names that the status lists: %s", async (name, expected) => {
+  const list = async (_: Resource, query: { namespace?: string; labelSelector?: string }) => ({
+    items: query.namespace === "default" || query.labelSelector?.endsWith("=blog") ? [{}] : [],
+  });
+  const session = { calls: { list } } as unknown as Parameters<typeof findApp>[1];
+  expect(await findApp(name, session, undefined)).toEqual(expected);
 });

@@ -1,4 +1,4 @@
-/** Lets `sagong why api` mean the workload with this name. */
+/** Lets `sagong why api` mean the workload or the app with this name. */
 import {
   CRON_JOBS,
   DAEMON_SETS,
@@ -47,4 +47,29 @@ export async function resolveWorkloadName(
   if (only === undefined) throw error;
   if (second === undefined) return only;
   throw new CommandError(`several workloads have this name: expected one of ${found.join(", ")}`);
+}
+
+/** The objects of an app of `sagong status`: a namespace with workloads, or a Helm release. */
+export async function findApp(
+  name: string,
+  { calls }: Pick<Session, "calls">,
+  namespace: string | undefined,
+): Promise<{ readonly namespace?: string; readonly selector?: string } | undefined> {
+  const release = {
+    ...(namespace !== undefined && { namespace }),
+    selector: `helm.sh/chart,app.kubernetes.io/instance=${name}`,
+  };
+  for (const app of [{ namespace: name }, release]) {
+    const labelSelector = "selector" in app ? app.selector : undefined;
+    for (const resource of WORKLOADS) {
+      try {
+        const query = { namespace: app.namespace, labelSelector, onlyMetadata: true };
+        if ((await calls.list(resource, query)).items.length > 0) return app;
+      } catch (failure) {
+        // The word is no valid name, or the user may not list these objects.
+        if (!isApiError(failure)) throw failure;
+      }
+    }
+  }
+  return undefined;
 }
