@@ -17,6 +17,7 @@ import type {
   Probe,
 } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
+import { hasEnded } from "@sagong/api/types";
 import { errorCauseLines } from "@sagong/base";
 import {
   type Answer,
@@ -110,6 +111,7 @@ export function explainContainer(facts: Facts, placed: LocatedContainer): Answer
   if (last?.reason === "StartError" && !status?.state?.running) {
     return explainNotStarted(facts, placed, { reason: "RunContainerError", message: last.message });
   }
+  if (terminated && restartsWithNode(facts, placed)) return undefined;
   if (last && (reason === "CrashLoopBackOff" || terminated))
     return explainCrash(facts, placed, last);
   if (waiting && !["", "ContainerCreating", "PodInitializing"].includes(reason)) {
@@ -207,6 +209,19 @@ export function endedWithNode(facts: Facts, { pod, status }: LocatedContainer): 
     (status?.state?.terminated ?? status?.lastState?.terminated)?.finishedAt ?? "",
   );
   return nodeStartTimes(facts, pod).some((ms) => ms >= endedMs);
+}
+
+/** Whether the node has just started, and is about to start the ended container again. */
+function restartsWithNode(facts: Facts, placed: LocatedContainer): boolean {
+  const { pod } = placed;
+  const { restartPolicy = "Always" } = pod.spec ?? {};
+  if (restartPolicy !== "Always" || restartPolicyOf(pod) !== undefined || hasEnded(pod))
+    return false;
+  return hasNodeJustStarted(facts, pod) && endedWithNode(facts, placed);
+}
+
+export function hasNodeJustStarted(facts: Facts, pod: Pod): boolean {
+  return nodeStartTimes(facts, pod).some((ms) => facts.nowMs - ms < MIN_WARM_UP_MS);
 }
 
 function nodeStartTimes(facts: Facts, { spec }: Pod): readonly number[] {
@@ -324,9 +339,9 @@ function explainCrash(
 }
 
 function crashVerdict(facts: Facts, { pod, status }: LocatedContainer, isCrash: boolean): string {
-  const hasEnded = status?.state?.terminated !== undefined;
-  if (hasEnded && restartPolicyOf(pod) !== undefined) return "has failed and does not restart";
-  if (hasEnded && pod.spec?.restartPolicy === "Never") return "has failed";
+  const isOver = status?.state?.terminated !== undefined;
+  if (isOver && restartPolicyOf(pod) !== undefined) return "has failed and does not restart";
+  if (isOver && pod.spec?.restartPolicy === "Never") return "has failed";
   if (status?.state?.running && isFirstCrash(facts, pod, status))
     return isCrash ? "has crashed" : "has restarted";
   return `${VERDICTS.repeating} ${isCrash ? "crashing" : "restarting"}`;

@@ -426,6 +426,26 @@ describe("explainPod()", () => {
     );
   });
 
+  const stopped = { terminated: { exitCode: 137, finishedAt: "2026-01-01T00:02:00Z" } };
+  const creating = { state: { waiting: { reason: "ContainerCreating" } }, lastState: stopped };
+  it.each([
+    ["ended", { state: stopped }, "00:09:58", true],
+    ["waiting", creating, "00:09:58", true],
+    ["ended", { state: stopped }, "00:01:00", undefined],
+    ["ended", { state: stopped }, "00:03:00", undefined],
+  ])(
+    "expects a container that is %s (%j) to return after a node start at %s: %s",
+    (_title, status, time, expected) => {
+      const pod = scheduledPod({}, { ...status, containerID: "oci://a" });
+      const start = {
+        ...event("Starting", "Starting kubelet."),
+        involvedObject: { name: "node-1", uid: "node-1" },
+        lastTimestamp: `2026-01-01T${time}Z`,
+      };
+      expect(explainGivenPod([pod, NODE, start]).isTransient).toBe(expected);
+    },
+  );
+
   it.each([
     ["a restart of its node", "00:01:00", "00:08:18", /^is ready; /],
     ["an earlier restart of its node", "00:01:00", "00:05:00", /^keeps crashing/],

@@ -32,7 +32,11 @@ import { explainClaim } from "../storage/explain-claim.js";
 import { transientFor } from "../unobserved-change.js";
 import { timeOf } from "./container-events.js";
 import { withDeeperCauses } from "./deeper-causes.js";
-import { explainContainer, type LocatedContainer } from "./explain-container.js";
+import {
+  explainContainer,
+  hasNodeJustStarted,
+  type LocatedContainer,
+} from "./explain-container.js";
 import { explainDependencies } from "./explain-dependencies.js";
 import { explainLingering } from "./explain-lingering.js";
 import { hostProcessHelp } from "./host-process-help.js";
@@ -348,6 +352,13 @@ function explainGates(facts: Facts, pod: Stored<Pod>): Answer {
       ...transientFor(facts, pod.metadata.creationTimestamp, STARTING_MS),
     });
   }
+  const hasRun = pod.status?.containerStatuses?.some(({ containerID }) => containerID);
+  if (hasRun && hasNodeJustStarted(facts, pod))
+    return problemAnswer(
+      about,
+      `is being started again, because node/${pod.spec?.nodeName} has restarted`,
+      { isTransient: true },
+    );
   const scheduled = conditions.find(({ type }) => type === "PodScheduled")?.lastTransitionTime;
   const since =
     scheduled === undefined ? "" : `, ${ageOf(scheduled, facts.nowMs)} after it was assigned to it`;

@@ -176,7 +176,9 @@ function waitingForRestart(
   const delayMs = delayBeforeRestartMs(observation, container, ended);
   // Under Docker's policies, `terminated` is only reported for a container that will not restart.
   const isDocker = dockerPolicyOf(pod, container) !== undefined;
-  if (isDocker && delayMs === 0) return { reason: "ContainerCreating" };
+  // A container that was stopped with its node has not failed, either.
+  if ((isDocker && delayMs === 0) || observation.interrupted.has(ended.id))
+    return { reason: "ContainerCreating" };
   if (!isDocker && (delayMs === 0 || nowMs >= (ended.finishedAtMs ?? 0) + delayMs)) {
     const reason = "RestartingAllContainers";
     return reset.has(ended.id) ? { reason, message: "The pod begins again" } : undefined;

@@ -38,6 +38,29 @@ describe("podStatus()", () => {
     expect(after).toEqual(former);
   });
 
+  it("reports no error for a container that was stopped with its node", () => {
+    const ended = {
+      id: "id",
+      name: "main",
+      attempt: 0,
+      phase: "exited",
+      startedAtMs: 1,
+      exitCode: 137,
+      annotations: {},
+    };
+    const containers = [ended as ContainerState];
+    const observation = observePod(pod, { containers, interrupted: new Set(["id"]) });
+    expect(podStatus(observation, CONTEXT)).toMatchObject({
+      phase: "Running",
+      containerStatuses: [
+        {
+          state: { waiting: { reason: "ContainerCreating" } },
+          lastState: { terminated: { exitCode: 137 } },
+        },
+      ],
+    });
+  });
+
   it("reports why the node rejected a pod, instead of reporting its containers as waiting", () => {
     const eviction = { reason: "OutOfcpu", message: "too large" };
     const observation = { ...observe(pod, 10 * SECOND_MS, undefined), sandbox: undefined };
