@@ -42,6 +42,7 @@ const MACHINES: readonly BrokenMachine[] = [
   {
     title: "no runc",
     harm: HIDE_RUNC,
+    flags: ["--container-runtime=oci"],
     check: "runtime",
     cause: /runc is not installed/,
     advice: /install runc$/,
@@ -72,7 +73,7 @@ const MACHINES: readonly BrokenMachine[] = [
   {
     title: "no CNI plug-ins",
     harm: "for one in /opt/cni/bin /usr/lib/cni /usr/libexec/cni; do [ ! -d $one ] || mount -t tmpfs none $one; done",
-    flags: QUICK,
+    flags: [...QUICK, "--network=pods"],
     check: "pod-network",
     cause: /has no CNI plug-ins/,
     advice: /install containernetworking-plugins$/,
@@ -214,6 +215,7 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
             process.execPath,
             user.program,
             "doctor",
+            "--network=pods",
             "--output=json",
           ]),
         );
@@ -229,6 +231,29 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
       expect(after.problems).toEqual([]);
       expect(after.findings[0]).toMatchObject({ check: "runtime", level: "ok" });
       expect(readdirSync(user.home)).toEqual([]);
+    }));
+
+  it("checks a cluster in a container through its API", () =>
+    withMachine(async (machine) => {
+      const record = { engine: "docker", name: "sagong-a", wasReady: true };
+      const listContainers = (names: string): void =>
+        writeFileSync(join(machine.bin, "docker"), `#!/bin/sh\necho ${names}\n`, { mode: 0o755 });
+      const inner = "--data-dir=inner";
+      const flags = ["--detach", "--single", "--members=1", "--network=host", ...QUICK];
+      try {
+        expect(await machine.sagong("start", inner, ...flags)).toMatchObject({ code: 0 });
+        await machine.runOrThrow("mkdir .sagong && cp inner/kubeconfig .sagong");
+        writeFileSync(join(machine.project, ".sagong/container.json"), JSON.stringify(record));
+        listContainers(record.name);
+        const { code, findings } = await machine.doctor();
+        expect(findings).toContainEqual(expect.objectContaining({ check: "cluster", level: "ok" }));
+        expect(code).toBe(0);
+      } finally {
+        await machine.sagong("stop", inner);
+      }
+      expect(await machine.doctor()).toMatchObject({ code: 1, problems: [{ check: "cluster" }] });
+      listContainers("");
+      expect(await machine.doctor()).toMatchObject({ code: 0, findings: [{ level: "skipped" }] });
     }));
 
   it("runs after a failed start, without contacting another machine", () =>

@@ -50,9 +50,15 @@ describe.skipIf(!hasMachines() || !ALL.every((one) => pathOf(one)))("without roo
       recursive: true,
     });
 
+    const expectCalmDoctor = async (): Promise<void> => {
+      const doctor = await user.run(["bin/sagong", "doctor", "-o", "json"], {
+        timeoutMs: LIMIT_MS,
+      });
+      expect(reportOf(doctor)).toMatchObject({ code: 0, problems: [] });
+    };
+    await expectCalmDoctor();
     await type("sagong start --detach");
-    const doctor = await user.run(["bin/sagong", "doctor", "-o", "json"], { timeoutMs: LIMIT_MS });
-    expect(reportOf(doctor).problems).toEqual([]);
+    await expectCalmDoctor();
     expect(await type("sagong status")).toContain("No problem");
     const said = readFileSync(`${user.home}/.sagong/log/start.log`, "utf8");
     expect(said).toMatch(row.says);
@@ -60,7 +66,15 @@ describe.skipIf(!hasMachines() || !ALL.every((one) => pathOf(one)))("without roo
 
     for (const text of ["NodePort", "create ingress"])
       expect(await type(blockOf("docs/operate/networking.md", text))).toMatch(/hello$/);
+    for (const url of ["http://localhost:30080", "http://site.localhost:10008"])
+      expect(await type(`sagong why --exit-code ${url}`)).toContain("has no fault on its way");
     expect(await type(blockOf("docs/develop/tour.md", "cat > web.yaml"))).toMatch(/^web-[-\w]+$/m);
+    expect(await type("sagong status")).toMatch(/ default .*node port 30080/);
+    expect(await type("sagong why default")).toMatch(/^All \d+ objects are healthy/);
     expect(await type(blockOf("README.md", "kill -9"))).toContain("successfully rolled out");
+
+    const restart = "sagong stop; sagong start --detach";
+    const after = await type(`${restart}; sagong get pods; sagong status; sagong why`);
+    expect(after).not.toMatch(/Error|crash|incident/i);
   });
 });

@@ -29,6 +29,8 @@ import {
   untriedFinding,
   warningFinding,
 } from "@sagong/insight/doctor";
+import { isContainerRunning } from "@sagong/orchestrator/in-container";
+import { missingForImages } from "@sagong/orchestrator/parts";
 import { readClusterFacts } from "./facts/cluster.js";
 import { readContainerFacts } from "./facts/containers.js";
 import { readDiskFacts } from "./facts/disk.js";
@@ -60,10 +62,7 @@ export class DoctorChecks {
       const message = "The last start in a container did not get ready. A new start shows why";
       return [problemFinding("cluster", message, commandFor(this.#target, failedContainerStart))];
     }
-    if (inContainer !== undefined) {
-      const why = "the cluster runs in a container, so the checks must run there";
-      return [untriedFinding("cluster", why, inContainer)];
-    }
+    if (inContainer !== undefined) return this.#checkClusterInContainer(inContainer);
     // This check sometimes blocks the process. Concurrent checks would mistake that for a slow
     // answer.
     const containers = await this.#checkContainers();
@@ -78,9 +77,11 @@ export class DoctorChecks {
     const firewall = await this.#checkFirewall(
       result && hasTraffic ? podCheckFailure(result) === undefined : undefined,
     );
-    const optional = [...containers, ...(await this.#checkPodNetwork())];
     const works = result !== undefined && podCheckFailure(result) === undefined;
-    const local = [...(works ? optional.map(asLimit) : optional), ...firewall, ...ports];
+    const features = [...containers, ...(await this.#checkPodNetwork())].map((one) =>
+      isProblem(one) && (works || this.#startsWithout(one.check)) ? asLimit(one) : one,
+    );
+    const local = [...features, ...firewall, ...ports];
     const pods = cluster.checks.flatMap((check) =>
       this.#podCheckFindings(check, causesOf(check, [...local, ...disk])),
     );
@@ -113,6 +114,39 @@ export class DoctorChecks {
       : [diagnoseFirewall({ blocks }, false), await this.#checkPorts()];
     const causes = causesOf(check, all.flat());
     return [...this.#podCheckFindings(check, causes).filter(isProblem), ...causes];
+  }
+
+  /** Whether a start goes on, and only names the feature as missing. */
+  #startsWithout(check: Check): boolean {
+    const { network, runtime } = this.#target;
+    if (network === "pods" && (check === "pod-network" || check === "user-namespaces"))
+      return false;
+    if (check === "pod-network") return true;
+    return runtime.kind === "auto" && missingForImages({ isSingle: false }) !== undefined;
+  }
+
+  /** The checks of this machine do not apply. `command` runs them in the container. */
+  #checkClusterInContainer(command: string): Promise<Findings> {
+    const [target, { io, clock }] = [this.#target, this.#context];
+    return runCheck("cluster", async () => {
+      if (!(await isContainerRunning(target.dataDir, io.env)))
+        return [skippedFinding("cluster", `No cluster runs in ${target.dataDir}`)];
+      const facts = await readClusterFacts(target, { clock, signal: io.signal });
+      const found =
+        "error" in facts
+          ? [problemFinding("cluster", `The API server does not answer: ${facts.error}`, command)]
+          : diagnoseCluster(facts, target);
+      const checks = "checks" in facts ? facts.checks : [];
+      return [
+        skippedFinding(
+          "runtime",
+          "The cluster runs in a container, which has its own checks",
+          command,
+        ),
+        ...found,
+        ...checks.flatMap((one) => diagnosePodCheck(one, { isRoot: true, fix: command })),
+      ];
+    });
   }
 
   #checkContainers(): Promise<Findings> {
@@ -238,7 +272,7 @@ const NO_POD_NETWORKS = warningFinding(
   "sagong start --data-dir NEW-FOLDER",
 );
 
-/** A running cluster does without what its start has named as missing. `sagong status` calls it healthy. */
+/** A cluster does without what its start has named as missing. `sagong status` calls it healthy. */
 function asLimit(finding: Finding): Finding {
   return finding.level === "problem" ? { ...finding, level: "warning" } : finding;
 }

@@ -7,6 +7,7 @@ import {
   withSudoIfNeeded,
   capitalize,
   type Check,
+  commandFor,
   type Finding,
   isProblem,
   okFinding,
@@ -33,6 +34,7 @@ export interface ContainerFacts {
     /** The reason why this user cannot create a group. */
     readonly obstacle: string | undefined;
   };
+  readonly dataDir: string;
   /** The folder in which the trials ran. */
   readonly folder: string;
   /** The reason why no trial ran. */
@@ -101,6 +103,8 @@ function diagnoseOverlay(
   machine: MachineFacts,
 ): Finding {
   if (!machine.hasUnshare) return withoutUnshare("overlayfs", machine);
+  if (userNamespaceBlocker(machine))
+    return skippedFinding("overlayfs", "No overlay was mounted: this user has no user namespace");
   if (overlay === undefined) return untriedFinding("overlayfs", untried ?? "");
   switch (overlay) {
     case "works":
@@ -151,7 +155,13 @@ function withoutUnshare(check: Check, { install }: MachineFacts): Finding {
   return untriedFinding(check, "this machine has no unshare", install("util-linux"));
 }
 
-function diagnoseCgroups({ groups, container }: ContainerFacts, machine: MachineFacts): Finding {
+const NEEDS_VERSION_2 =
+  "Limits of CPU and memory are not enforced. Without root they need control groups of version 2, and this machine has version 1. The kernel option systemd.unified_cgroup_hierarchy=1 changes that at the next boot";
+
+function diagnoseCgroups(
+  { groups, container, dataDir }: ContainerFacts,
+  machine: MachineFacts,
+): Finding {
   const check = "control-groups";
   const { isMounted, isUnified, readOnly, obstacle } = groups;
   if (!isMounted) {
@@ -161,13 +171,14 @@ function diagnoseCgroups({ groups, container }: ContainerFacts, machine: Machine
   if (obstacle === undefined)
     return okFinding(check, `Control groups of version ${isUnified ? 2 : 1} enforce limits`);
   const unlimited = `Limits of CPU and memory are not enforced: ${obstacle}`;
-  if (!machine.mayMount) {
-    // Version 1 cannot be delegated to a user.
-    const fix = isUnified
-      ? "systemd-run --user --scope -p Delegate=yes sagong start"
-      : "sudo sagong start";
-    return warningFinding(check, unlimited, fix);
-  }
+  if (!machine.mayMount)
+    return isUnified
+      ? warningFinding(
+          check,
+          `A cluster that starts from this shell enforces no limits of CPU and memory: ${obstacle}`,
+          `systemd-run --user --scope -p Delegate=yes ${commandFor({ dataDir }, "start")}`,
+        )
+      : warningFinding(check, NEEDS_VERSION_2);
   const fix =
     readOnly.length > 0
       ? readOnly.map((folder) => `mount -o remount,bind,rw ${quoteIfNeeded(folder)}`).join(" && ")

@@ -30,10 +30,17 @@ export type Finding =
       /** Set if the check applies to this machine, so that it may hide a problem. */
       readonly couldNotRun?: true;
     }
-  /** "problem" means that something does not work. "warning" means that it works less well. */
+  /** A cluster works, within a limit. Without `fix`, no command lifts the limit safely. */
   | {
       readonly check: Check;
-      readonly level: "warning" | "problem";
+      readonly level: "warning";
+      readonly message: string;
+      readonly fix?: string;
+    }
+  /** Something does not work. */
+  | {
+      readonly check: Check;
+      readonly level: "problem";
       readonly message: string;
       readonly fix: string;
     };
@@ -57,8 +64,8 @@ export function untriedFinding(check: Check, why: string, fix?: string): Finding
   };
 }
 
-export function warningFinding(check: Check, message: string, fix: string): Finding {
-  return { check, level: "warning", message, fix };
+export function warningFinding(check: Check, message: string, fix?: string): Finding {
+  return { check, level: "warning", message, ...(fix === undefined ? {} : { fix }) };
 }
 
 export function problemFinding(check: Check, message: string, fix: string): Finding {

@@ -45,11 +45,10 @@ export function diagnosePodNetwork(
     const { blocks, cause, fix } = obstacle;
     if (obstacle === userNamespaceBlocker(machine))
       return skippedFinding(check, "No network was created: this user has no user namespace");
-    const effect =
-      blocks === "networks"
-        ? "cannot have networks of their own"
-        : "with networks of their own reach no other machine";
-    return problemFinding(check, `${capitalize(cause)}, so pods ${effect}`, fix);
+    const start = `${capitalize(cause)}, so pods`;
+    return blocks === "networks"
+      ? problemFinding(check, `${start} cannot have networks of their own`, fix)
+      : warningFinding(check, `${start} with networks of their own reach no other machine`, fix);
   });
 }
 

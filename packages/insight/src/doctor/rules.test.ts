@@ -33,6 +33,7 @@ const CONTAINERS: ContainerFacts = {
   hasMonitor: true,
   hasOwnUsers: false,
   groups: { isMounted: true, isUnified: true, readOnly: [], obstacle: undefined },
+  dataDir: "/data",
   folder: "/data",
 };
 
@@ -71,13 +72,29 @@ describe("diagnoseContainers()", () => {
     [{ hasMonitor: false }, "problem: sudo apt-get install perl"],
     [
       { groups: { ...CONTAINERS.groups, obstacle: "forbidden" } },
-      "warning: systemd-run --user --scope -p Delegate=yes sagong start",
+      "warning: systemd-run --user --scope -p Delegate=yes sagong start --data-dir /data",
     ],
   ])("suggests a fix for %j", (facts, expected) => {
     expect(levelsAndFixes(diagnoseContainers({ ...CONTAINERS, ...facts }, USER))).toEqual([
       expected,
     ]);
   });
+});
+
+it("diagnoseContainers() does not send a user to root for control groups of version 1", () => {
+  const groups = { ...CONTAINERS.groups, isUnified: false, obstacle: "forbidden" };
+  expect(diagnoseContainers({ ...CONTAINERS, groups }, USER).at(-1)).toEqual({
+    check: "control-groups",
+    level: "warning",
+    message: expect.stringContaining("need control groups of version 2"),
+  });
+});
+
+it("diagnosePodNetwork() gives only a warning if pods cannot reach other machines", () => {
+  const obstacles = [{ blocks: "outside", cause: "no tun", fix: "modprobe tun" }] as const;
+  expect(levelsAndFixes(diagnosePodNetwork({ obstacles }, USER))).toEqual([
+    "warning: modprobe tun",
+  ]);
 });
 
 it("diagnoseFirewall() prefers the result of the pod check to its analysis of the firewall rules", () => {

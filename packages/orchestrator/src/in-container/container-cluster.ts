@@ -108,7 +108,7 @@ export class ContainerCluster {
 
   /** Rejects with `ClusterError` if the engine does not answer. */
   async isRunning(): Promise<boolean> {
-    return (await this.#listNames(["ps"])).includes(this.name);
+    return isListed(this.engine, this.name, ["ps"]);
   }
 
   /** Resolves when the cluster is ready. After a failure, no container is left. */
@@ -230,15 +230,7 @@ export class ContainerCluster {
   }
 
   async #hasVolume(): Promise<boolean> {
-    return (await this.#listNames(["volume", "ls"], "Name")).includes(this.name);
-  }
-
-  async #listNames(
-    command: readonly string[],
-    field: string = "Names",
-  ): Promise<readonly string[]> {
-    const words = [...command, `--filter=name=${this.name}`, `--format={{.${field}}}`];
-    return (await this.engine.run(words)).split(/\s+/);
+    return isListed(this.engine, this.name, ["volume", "ls"], "Name");
   }
 
   async #readStartError(): Promise<string> {
@@ -246,6 +238,22 @@ export class ContainerCluster {
     const [, message] = /^sagong start: ([\s\S]*)$/m.exec(err) ?? [];
     return (message ?? `the container ended before the cluster was ready:\n${err}`).trimEnd();
   }
+}
+
+/** Rejects with `ClusterError` if the engine does not answer. */
+export async function isContainerRunning(dataDir: string, env: Io["env"]): Promise<boolean> {
+  const record = readContainerRecord(dataDir);
+  return record !== undefined && isListed(new Engine(record.engine, env), record.name, ["ps"]);
+}
+
+async function isListed(
+  engine: Engine,
+  name: string,
+  command: readonly string[],
+  field: string = "Names",
+): Promise<boolean> {
+  const words = [...command, `--filter=name=${name}`, `--format={{.${field}}}`];
+  return (await engine.run(words)).split(/\s+/).includes(name);
 }
 
 /**

@@ -6,7 +6,11 @@ export {
   type ContainerFlags,
   requirePodNetwork,
 } from "./choose-container.js";
-export { ContainerCluster, type ContainerContext } from "./container-cluster.js";
+export {
+  ContainerCluster,
+  type ContainerContext,
+  isContainerRunning,
+} from "./container-cluster.js";
 export { ENGINES, readContainerRecord } from "./container-record.js";
 export type { ClusterAccess } from "./node-messages.js";
 export { offerContainer } from "./offer-container.js";

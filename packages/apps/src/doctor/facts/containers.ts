@@ -49,10 +49,11 @@ export async function readContainerFacts(
   const folder = nearestExistingPath(dataDir);
   const trials: ContainerProbeResults =
     userNamespaceBlocker(machine) || !machine.hasUnshare
-      ? { untried: "this user has no user namespace" }
+      ? {}
       : await runContainerProbes(folder, { machine, program: canStart ? program : undefined });
   return {
     ...trials,
+    dataDir,
     folder,
     runc,
     hasMonitor,

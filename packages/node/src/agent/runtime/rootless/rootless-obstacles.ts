@@ -126,8 +126,9 @@ function findNamespaceRestriction({ refuses, setting, has }: RootlessMachine): F
   }
   return {
     forbiddenNamespace: "user",
-    cause: "this process may not create user namespaces, as in a container without privileges",
-    fix: "sudo sagong start --network=pods",
+    cause:
+      "this process may not create user namespaces, as in a container without privileges (root needs none, but a cluster of root opens its node ports to other computers)",
+    fix: "sudo sagong start --data-dir NEW-FOLDER",
   };
 }
 
