@@ -71,10 +71,9 @@ describe.skipIf(!hasMachines() || !ALL.every((one) => pathOf(one)))("without roo
     expect(await type(blockOf("docs/develop/tour.md", "cat > web.yaml"))).toMatch(/^web-[-\w]+$/m);
     expect(await type("sagong status")).toMatch(/ default .*node port 30080/);
     expect(await type("sagong why default")).toMatch(/^All \d+ objects are healthy/);
-    expect(await type(blockOf("README.md", "kill -9"))).toContain("successfully rolled out");
-
     const restart = "sagong stop; sagong start --detach";
     const after = await type(`${restart}; sagong get pods; sagong status; sagong why`);
     expect(after).not.toMatch(/Error|crash|incident/i);
+    expect(await type(blockOf("README.md", "kill -9"))).toContain("successfully rolled out");
   });
 });

@@ -453,14 +453,17 @@ function explainUnready(
   const events = eventsAbout(facts.events(pod), container);
   const failure = probeFailure(events, kind === "startupProbe" ? /^Startup/ : /^Readiness/);
   const reasons = reasonsSince(events, status?.state?.running?.startedAt);
+  const hasFailed = last !== undefined && !endedWithNode(facts, placed);
   if (!probe) {
-    const again = last ? `: it was started again after it ${exitText(last, container)}` : " yet";
+    const again = hasFailed
+      ? `: it was started again after it ${exitText(last, container)}`
+      : " yet";
     return problemAnswer(
       nameOf("pod", pod),
       `is running, but ${containerDisplayName(placed)} is not ready${again}`,
       {
         field: place,
-        ...transientFor(facts, status?.state?.running?.startedAt, last ? 0 : SETTLED_MS),
+        ...transientFor(facts, status?.state?.running?.startedAt, hasFailed ? 0 : SETTLED_MS),
         ...(reasons.length > 0 ? { evidence: reasons } : {}),
         help: portHelp(facts, pod, reasons) ?? [],
       },
@@ -476,7 +479,7 @@ function explainUnready(
     ...transientFor(
       facts,
       status?.state?.running?.startedAt,
-      last ? 0 : Math.max(warmUpMs(probe), MIN_WARM_UP_MS),
+      hasFailed ? 0 : Math.max(warmUpMs(probe), MIN_WARM_UP_MS),
     ),
     help: portHelp(facts, pod, evidence) ?? [
       probeHelp(probe, { failure, container, ...commandsFor(placed) }),

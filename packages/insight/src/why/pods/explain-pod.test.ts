@@ -431,6 +431,12 @@ describe("explainPod()", () => {
   it.each([
     ["ended", { state: stopped }, "00:09:58", true],
     ["waiting", creating, "00:09:58", true],
+    [
+      "unready",
+      { state: { running: { startedAt: "2026-01-01T00:09:59Z" } }, lastState: stopped },
+      "00:09:58",
+      true,
+    ],
     ["ended", { state: stopped }, "00:01:00", undefined],
     ["ended", { state: stopped }, "00:03:00", undefined],
   ])(

@@ -123,7 +123,7 @@ export function dockerRestartAnnotations(
 
 /**
  * Returns the ids of containers that were stopped together with their node. These containers
- * restart under every policy, so that an app comes back after a reboot. If the pod's status already
+ * restart under every policy of Docker, so that an app comes back after a reboot. If the pod's status already
  * shows a container's exit, the container exited by itself. `watchedSinceMs` is when this agent
  * started watching the pod.
  */
@@ -143,13 +143,11 @@ export function findInterruptedContainers(
   const found = containers.filter(
     ({ id, phase, annotations, exitCode, reason, finishedAtMs = 0 }) => {
       const boot = annotations[BOOT_ANNOTATION];
-      if (phase !== "exited" || boot === undefined || isReported(id)) return false;
+      if (phase !== "exited" || isReported(id)) return false;
+      if (stoppedContainers?.has(id)) return true;
+      if (boot === undefined) return false;
       const isKilled = SIGNAL_CODES.includes(exitCode) && reason !== "OOMKilled";
-      return (
-        boot !== bootId ||
-        stoppedContainers?.has(id) === true ||
-        (isKilled && finishedAtMs <= watchedSinceMs)
-      );
+      return boot !== bootId || (isKilled && finishedAtMs <= watchedSinceMs);
     },
   );
   return new Set(found.map(({ id }) => id));

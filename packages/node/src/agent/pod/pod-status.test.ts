@@ -1,6 +1,8 @@
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { ContainerState } from "../runtime/model/container-state.js";
+import { findInterruptedContainers } from "./docker-restart.js";
+import type { NodeContext } from "./node-context.js";
 import { planPod } from "./plan-pod-actions.js";
 import type { PodObservation } from "./pod-observation.js";
 import { podStatus } from "./pod-status.js";
@@ -49,7 +51,9 @@ describe("podStatus()", () => {
       annotations: {},
     };
     const containers = [ended as ContainerState];
-    const observation = observePod(pod, { containers, interrupted: new Set(["id"]) });
+    const node = { stoppedContainers: new Set(["id"]) } as unknown as NodeContext;
+    const interrupted = findInterruptedContainers(containers, { pod, node, watchedSinceMs: 5 });
+    const observation = observePod(pod, { containers, interrupted });
     expect(podStatus(observation, CONTEXT)).toMatchObject({
       phase: "Running",
       containerStatuses: [
