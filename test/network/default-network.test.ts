@@ -106,6 +106,28 @@ describe.skipIf(!hasMachines() || missingForImages(process.env))("the default ne
     await expect.poll(fromPod, PATIENT).toBe("000");
   });
 
+  it("shows only what is published to a computer that could join, until it is admitted", async () => {
+    await sagong(`${START} --network=pods`);
+    await sagong("apply -f web.yaml");
+    await expect.poll(() => fromNeighbour(`${LAPTOP}:30080`), PATIENT).toBe("200");
+    const pod = `${await field("pod/web", ".status.podIP")}:8080`;
+    const service = `${await field("service/web", ".spec.clusterIP")}:8080`;
+    const query = `const dns = new (require("dns").Resolver)({ timeout: 2000, tries: 1 });
+      dns.setServers(["${LAPTOP}:10053"]);
+      dns.resolve4("web.default.svc.cluster.local", (error) => console.log(error?.code ?? "found"))`;
+    const lookUp = (): Promise<string> =>
+      neighbour.runOrThrow(`"${process.execPath}" -e '${query}'`);
+    const tryAll = () => Promise.all([fromNeighbour(pod), fromNeighbour(service), lookUp()]);
+    expect(await tryAll()).toEqual(["000", "000", "ETIMEOUT"]);
+    await sagong("wait --for=condition=Ready pod/client --timeout=90s");
+    const byName = `exec client -- ${curl("web:8080")}`;
+    await expect.poll(() => sagong(byName), PATIENT).toBe("200");
+    await sagong("annotate nodes --all sagong.dev/firewall-allow=10.10.0.1");
+    await expect.poll(tryAll, PATIENT).toEqual(["200", "200", "found"]);
+    await sagong("stop");
+    expect(await laptop.runOrThrow("nft list tables")).not.toContain("closed");
+  });
+
   it("runs no container without pod networks, until the user accepts that once", async () => {
     await laptop.runOrThrow("mount --bind /dev/null /usr/sbin/nft");
     expect(await sagong(`${START} 2>&1`)).toMatch(/install nftables\n.*--network=host/);

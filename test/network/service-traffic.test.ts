@@ -165,6 +165,9 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     await retryUntil("the first nodes are ready", WAIT_MS, () =>
       kubectl("wait --for=condition=Ready node/node-1 node/node-2 --timeout=30s"),
     );
+    // Cluster IPs and DNS are closed to other machines, unless they are admitted.
+    const admitted = Object.values(HOSTS.outside).join();
+    await kubectl(`annotate nodes --all sagong.dev/firewall-allow=${admitted}`);
     await joinSecondNode();
     await retryUntil("the second machine's node is ready", WAIT_MS, () =>
       kubectl("wait --for=condition=Ready node/two --timeout=30s"),

@@ -32,6 +32,7 @@ import {
 import type { OpenConsole } from "./open-console.js";
 import type { ClusterSnapshot } from "./reset/cluster-snapshot.js";
 import { Snapshots } from "./reset/snapshots.js";
+import type { ProgressReporter } from "./run/progress.js";
 import { type InProcessRun, runSingle } from "./run/run-in-process.js";
 import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
@@ -112,9 +113,15 @@ export async function openCluster(settings: ClusterSettings, env: Environment): 
   let location: ClusterLocation | undefined;
   try {
     location = await claimLocation(settings, env);
-    const running = await runSingle(location.layout, {
+    const { layout } = location;
+    const progress: ProgressReporter = { step: (_what, work) => work(), say: warn };
+    // A folder of `sagong start` may have pod networks.
+    const isExposed = layout.podIps !== undefined && process.getuid?.() === 0;
+    const firewall = isExposed ? await import("./machine/cluster-firewall.js") : undefined;
+    const running = await runSingle(layout, {
       clock,
-      progress: { step: (_what, work) => work(), say: warn },
+      progress,
+      companion: firewall && (() => firewall.startClusterFirewall(layout, { clock, progress })),
       signal: new AbortController().signal,
       program: ["", ""],
       env,

@@ -100,6 +100,7 @@ export {
   openMachine,
   saveApiServerArgs,
 } from "./machine/open-machine.js";
+export { startClusterFirewall } from "./machine/cluster-firewall.js";
 export { addClusterAddress, removeClusterAddress } from "./machine/own-address.js";
 export { removeMachine } from "./machine/remove-machine.js";
 export { restoreMachine } from "./machine/restore-machine.js";

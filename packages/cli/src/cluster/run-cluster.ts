@@ -33,6 +33,7 @@ import {
 export interface ForegroundCluster {
   readonly layout: ClusterLayout;
   readonly apiServer?: ClusterDependencies["apiServer"];
+  readonly companion?: ClusterDependencies["companion"];
   readonly start: (
     layout: ClusterLayout,
     dependencies: ClusterDependencies,
@@ -57,7 +58,7 @@ export interface RunContext extends CommandContext {
  * again.
  */
 export async function runCluster(
-  { layout, apiServer, start, flags, summary, awaitRestart }: ForegroundCluster,
+  { layout, apiServer, companion, start, flags, summary, awaitRestart }: ForegroundCluster,
   { io, clock, progress, startedMs }: RunContext,
 ): Promise<boolean> {
   let isReady = false;
@@ -81,6 +82,7 @@ export async function runCluster(
         program: io.program,
         env: io.env,
         apiServer,
+        companion,
         obstacle: (part) => disk.obstacle(part),
       }),
     );

@@ -36,6 +36,7 @@ import {
   recordedNetwork,
   recordedSimulatedNodes,
   removeClusterAddress,
+  startClusterFirewall,
   requireImages,
   runProcesses,
   startDetached,
@@ -278,8 +279,18 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           const address = console?.address;
           return startSummary(layout, { seconds, isSingle, address, missing: missing() }, io);
         };
+        const isExposed = kind === "pods" && !isInNamespace;
+        const companion = isExposed ? () => startClusterFirewall(layout, context) : undefined;
         return runCluster(
-          { layout, apiServer, start, flags: clusterFlags(program), summary, awaitRestart },
+          {
+            layout,
+            apiServer,
+            start,
+            companion,
+            flags: clusterFlags(program),
+            summary,
+            awaitRestart,
+          },
           { ...context, startedMs: sinceMs },
         );
       };

@@ -1,6 +1,6 @@
 /**
- * The nftables table of `--firewall`. Pure. It only drops packets: `accept` ends a chain of this
- * table, and the machine's other firewalls still apply.
+ * The nftables tables of `--firewall` and `sagong start`. Pure. They only drop packets: `accept` ends
+ * a chain of one table, and the machine's other firewalls still apply.
  *
  * Ports are checked after the service proxy has translated the destination. So the ingress's node
  * ports are closed together with its own ports, and a pod may publish any port number.
@@ -21,9 +21,16 @@ export interface ClosedDestinations {
   readonly ranges: readonly string[];
 }
 
+export interface ClosedCluster extends Pick<ClosedDestinations, "ranges"> {
+  readonly table: string;
+  readonly dnsPort: number;
+  /** The machine's addresses. They stay open, even if they lie in the cluster's ranges. */
+  readonly ownAddresses: readonly string[];
+}
+
 export interface AdmittedSources {
   readonly machines: readonly string[];
-  /** Admitted only on the link that leads to them, because anybody can guess these addresses. */
+  /** `--firewall` admits them only on the link that leads to them, because anybody can guess these addresses. */
   readonly pods: readonly string[];
 }
 
@@ -58,6 +65,36 @@ export function formatFirewallRules(
   chain forward {
     type filter hook forward priority -20
     ${perFamily((ip) => `${ingress} ct status dnat ${ip} daddr @machines_${ip} goto drop_strangers`)}
+  }
+}
+`;
+}
+
+/**
+ * Returns one transaction that replaces the table of a cluster of `sagong start`. The machine may run
+ * other clusters, so their shared tunnel is neither closed nor trusted. The rules come before the
+ * translation of addresses, so node ports, host ports and load balancers still pass. They need no
+ * `fib`, which some kernels lack.
+ */
+export function formatClusterRules(
+  { table, dnsPort, ranges, ownAddresses }: ClosedCluster,
+  { machines, pods }: AdmittedSources,
+): string {
+  return `table ${table}
+delete table ${table}
+table ${table} {
+  ${formatSets("admitted", [...machines, ...pods])}
+  ${formatSets("cluster", ranges)}
+  ${formatSets("own", ownAddresses)}
+  chain prerouting {
+    type filter hook prerouting priority -120
+    ct direction reply accept
+    iifname "lo" accept
+    iifname "${BRIDGE_PREFIX}*" accept
+    ${perFamily((ip) => `${ip} saddr @admitted_${ip} accept`)}
+    ${perFamily((ip) => `${ip} daddr @own_${ip} tcp dport ${dnsPort} drop`)}
+    ${perFamily((ip) => `${ip} daddr @own_${ip} udp dport ${dnsPort} drop`)}
+    ${perFamily((ip) => `${ip} daddr @cluster_${ip} ${ip} daddr != @own_${ip} drop`)}
   }
 }
 `;

@@ -1,5 +1,5 @@
 /**
- * Keeps the table of `--firewall` up to date with the cluster's nodes, and restores it if another
+ * Keeps the table of `--firewall` or `sagong start` up to date with the cluster's nodes, and restores it if another
  * program removes it. The table stays after `close()`, so that a restart opens nothing.
  */
 import { isDeepStrictEqual } from "node:util";
@@ -13,6 +13,7 @@ import { Nftables } from "@sagong/network/nftables";
 import { ClusterError } from "../layout/options.js";
 import { FIREWALL_ALLOW, parseAllowedRanges } from "./allowed-ranges.js";
 import {
+  type AdmittedSources,
   type ClosedDestinations,
   FIREWALL_REMOVAL,
   FIREWALL_TABLE,
@@ -36,6 +37,8 @@ export interface FirewallOptions extends Omit<ClosedDestinations, "ranges"> {
   readonly allowed: readonly string[];
   /** Addresses of the control plane, which are admitted until the cluster has first answered. */
   readonly firstPeers: readonly string[];
+  /** Replaces the table of `--firewall`, and its ports. */
+  readonly table?: { readonly name: string; format(admitted: AdmittedSources): string };
 }
 
 export interface FirewallDependencies {
@@ -148,12 +151,12 @@ export class Firewall {
   }
 
   async #apply(): Promise<void> {
-    const { podIps = "", serviceIps } = this.#options;
-    const rules = formatFirewallRules(
-      { ...this.#options, ranges: toRanges([podIps, serviceIps]) },
-      { machines: this.#renewAdmissions(), pods: toRanges(this.#peers.pods) },
-    );
-    const list = (): Promise<string> => this.#nftables.run(`list table ${FIREWALL_TABLE}\n`);
+    const { podIps = "", serviceIps, table } = this.#options;
+    const admitted = { machines: this.#renewAdmissions(), pods: toRanges(this.#peers.pods) };
+    const closed = { ...this.#options, ranges: toRanges([podIps, serviceIps]) };
+    const rules = table?.format(admitted) ?? formatFirewallRules(closed, admitted);
+    const name = table?.name ?? FIREWALL_TABLE;
+    const list = (): Promise<string> => this.#nftables.run(`list table ${name}\n`);
     if (rules === this.#applied?.rules) {
       const nowMs = this.#dependencies.clock.monotonicMs();
       if (nowMs - this.#comparedMs < COMPARE_MS) return;

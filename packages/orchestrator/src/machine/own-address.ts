@@ -6,7 +6,6 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { BRIDGE_PREFIX } from "@sagong/node/runtime";
-import { recordedNetwork } from "../layout/cluster-record.js";
 import { OWN_ADDRESS } from "../layout/network.js";
 
 /** The kernel allows 15 characters in the name of an interface. */
@@ -17,29 +16,31 @@ const FORWARDING = {
   ipv6: "/proc/sys/net/ipv6/conf/all/forwarding",
 };
 
-/** Adds the address for the cluster in `dataDir`, closes the cluster to other computers, and resolves with the address. */
+/** Adds the address for the cluster in `dataDir`, and resolves with the address. */
 export async function addClusterAddress(dataDir: string): Promise<string> {
   await removeClusterAddress(dataDir); // A killed cluster has left it.
   const { Nftables, runTool } = await import("@sagong/network/nftables"); // Only root needs it.
-  const { link, end, table } = namesOf(dataDir);
+  const { link, end } = namesOf(dataDir);
   // Use a veth pair: it counts as running, but a single interface without a device does not.
   await runTool("ip", ["link", "add", link, "up", "type", "veth", "peer", "name", end]);
   await runTool("ip", ["link", "set", end, "up"]);
   await runTool("ip", ["address", "add", `${OWN_ADDRESS}/32`, "dev", link]);
-  const { podIps, serviceIps } = recordedNetwork(dataDir) ?? {};
-  const ranges = [podIps, serviceIps].flatMap((all) => all?.split(",") ?? []);
-  await new Nftables().run(strangerRules(table, [OWN_ADDRESS, ...ranges]) + transitRules());
+  const rules = transitRules();
+  if (rules !== "") await new Nftables().run(rules);
   return OWN_ADDRESS;
 }
 
 /** Removes the address and its rules. Does nothing if the cluster in `dataDir` has none. */
 export async function removeClusterAddress(dataDir: string): Promise<void> {
-  const { link, table } = namesOf(dataDir);
+  const { link } = namesOf(dataDir);
   if (!networkInterfaces()[link]) return;
-  const { Nftables, runTool } = await import("@sagong/network/nftables");
-  await new Nftables().run(`table inet ${table}\ndelete table inet ${table}\n`);
+  const { runTool } = await import("@sagong/network/nftables");
   await runTool("ip", ["link", "delete", link]);
   await endForwarding();
+}
+
+export function isClusterLink(name: string): boolean {
+  return name.startsWith(BRIDGE_PREFIX) || name.startsWith("sagong-");
 }
 
 /** Turns off the forwarding that clusters have turned on, unless a bridge or a cluster still needs it. */
@@ -52,27 +53,6 @@ async function endForwarding(): Promise<void> {
   for (const [family, path] of Object.entries(FORWARDING))
     if (rules.includes(`nfproto ${family}`)) writeFileSync(path, "0");
   await new Nftables().run(`delete table ${TRANSIT_TABLE}\n`);
-}
-
-function isClusterLink(name: string): boolean {
-  return name.startsWith(BRIDGE_PREFIX) || name.startsWith("sagong-");
-}
-
-/**
- * A computer in the same network could add a route to these addresses. The rules come before the
- * translation of addresses, so node ports, host ports and replies still pass.
- */
-function strangerRules(table: string, addresses: readonly string[]): string {
-  const rules = addresses.map((one) => `${one.includes(":") ? "ip6" : "ip"} daddr ${one} drop`);
-  return `table inet ${table} {
-  chain strangers {
-    type filter hook prerouting priority raw
-    iifname "lo" accept
-    iifname "${BRIDGE_PREFIX}*" accept
-    ${rules.join("\n    ")}
-  }
-}
-`;
 }
 
 /**
@@ -99,7 +79,7 @@ function transitRules(): string {
 `;
 }
 
-function namesOf(dataDir: string): Readonly<Record<"link" | "end" | "table", string>> {
+function namesOf(dataDir: string): Readonly<Record<"link" | "end", string>> {
   const mark = createHash("sha256").update(dataDir).digest("hex").slice(0, MARK_LENGTH);
-  return { link: `sagong-${mark}a`, end: `sagong-${mark}b`, table: `sagong_closed_${mark}` };
+  return { link: `sagong-${mark}a`, end: `sagong-${mark}b` };
 }
