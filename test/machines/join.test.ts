@@ -50,7 +50,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     a.runOrThrow(`${sagong} token ${words} --kubeconfig=${dir}/a/kubeconfig`);
   const asB = (words: string): Promise<Outcome> => b.run(["sh", "-c", `${sagong} ${words}`]);
   const startB = (): ChildProcess =>
-    start(b, `join ${join} --node-name=b --data-dir=${dir}/b --log-level=warn`);
+    start(b, `join ${join} --no-encrypt --node-name=b --data-dir=${dir}/b --log-level=warn`);
   const tokenId = (): string => /--token (\w+)/.exec(join)?.[1] ?? "";
   const waitUntilReady = (name: string): Promise<string> =>
     retryUntil(`${name} is ready`, WAIT_MS, () =>
@@ -77,6 +77,14 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     removeTreeSync(dir);
   });
 
+  it("refuses to encrypt beside a node without a key", async () => {
+    await waitUntilReady("node/node-1");
+    const { code, stderr } = await asB(`join ${join} --node-name=b --data-dir=${dir}/b`);
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/no WireGuard key on node-1;.*--no-encrypt/);
+    expect(await kubectl("get nodes -o name")).toBe("node/node-1");
+  });
+
   it("adds a node whose pods every machine can reach through a service", async () => {
     node = startB();
     await waitUntilReady("node/b");
@@ -92,6 +100,23 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
         expect(await machine.runOrThrow(`curl -sS -m5 http://${ip}:8000`)).toBe("web");
       });
     }
+  });
+
+  it("admits the node and its pods to the pods of the first machine", async () => {
+    const containers = [{ name: "c", image: "host", command: ["node", "-e", SERVER] }];
+    const metadata = { name: "first", labels: { app: "first" } };
+    const spec = { nodeName: "node-1", containers, terminationGracePeriodSeconds: 0 };
+    await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata, spec }));
+    await waitUntilReady("pod/first");
+    await kubectl("expose pod first --type=NodePort --port=80");
+    const ip = await kubectl("get pod first -o 'jsonpath={.status.podIP}'");
+    const port = await kubectl("get service first -o 'jsonpath={.spec.ports[0].nodePort}'");
+    await retryUntil("answers through the node", WAIT_MS, async () => {
+      expect(await b.runOrThrow(`curl -sS -m5 http://${ip}`)).toBe("first");
+      expect(await a.runOrThrow(`curl -sS -m5 http://10.30.0.2:${port}`)).toBe("first");
+      expect(await kubectl(`exec web -- curl -sS -m5 http://${ip}`)).toBe("first");
+    });
+    await kubectl("delete pod/first service/first");
   });
 
   it("gives the node a certificate, so that kubectl logs and exec work", async () => {

@@ -72,7 +72,7 @@ async function joinOrResume(
     );
   }
   const { token, discoveryTokenCaCertHash: hashes } = flags;
-  const wanted = { endpoint, address, nodeName: name, token, hashes };
+  const wanted = { endpoint, address, nodeName: name, token, hashes, encrypt: flags.encrypt };
   const found = await findControlPlane(wanted, dependencies);
   // An API server without the cluster's flags would store secrets in clear text, or admit more.
   const { merged } = mergeApiServerArgs(

@@ -1,9 +1,10 @@
 /** Requests that a machine makes with a bootstrap token before it has joined the cluster. */
 import { CONFIG_MAPS, ifFound, NODES } from "@sagong/api";
+import { REAL_NODES, WIREGUARD_KEY } from "@sagong/api/extensions";
 import { removeNodeCommand } from "@sagong/api/meta";
 import type { ObjectClient } from "@sagong/client";
 import { startDeadline } from "@sagong/client/objects";
-import { type BootstrapToken, parseBootstrapToken } from "@sagong/client/pki";
+import { type BootstrapToken, type KeyPair, parseBootstrapToken } from "@sagong/client/pki";
 import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import type { WaitDependencies } from "../step-dependencies.js";
 import type { ClusterInfo } from "./cluster-info.js";
@@ -31,6 +32,8 @@ export interface BootstrapOptions {
    * the API server.
    */
   readonly address?: string | undefined;
+  /** Whether the traffic of this machine's pods must be encrypted. */
+  readonly encrypt?: boolean | undefined;
 }
 
 interface Bootstrap {
@@ -87,6 +90,32 @@ async function chooseServerUrl(
     limit.cancel();
     connection.close();
   }
+}
+
+/**
+ * Rejects if a node has no WireGuard key, because the traffic with it would be in clear text. A token
+ * may not list nodes, so this needs a node's certificate.
+ */
+export async function checkNodesEncrypt(
+  { nodeName, endpoint }: BootstrapOptions,
+  { server, ca, pair }: ClusterInfo & { readonly pair: KeyPair },
+  signal: AbortSignal,
+): Promise<void> {
+  const config = { ...kubeconfigFor({ server, ca }), certData: pair.cert, keyData: pair.key };
+  const client = new RestObjectClient(new RestConnection(config));
+  const { items } = await client
+    .list(NODES, { labelSelector: REAL_NODES, signal })
+    .finally(() => client.close());
+  const plain = items.filter(({ metadata, status }) => {
+    if (metadata.name === nodeName || metadata.annotations?.[WIREGUARD_KEY]) return false;
+    // A node that is joining publishes its key before it becomes ready.
+    return status?.conditions?.some((one) => one.type === "Ready" && one.status !== "False");
+  });
+  if (plain.length === 0) return;
+  const names = plain.map(({ metadata }) => metadata.name).join(", ");
+  throw new JoinError(
+    `Cannot join ${endpoint} with encryption: there is no WireGuard key on ${names}; start these nodes with --encrypt, which \`sagong start\` does not have, or send the traffic of pods in clear text with --no-encrypt`,
+  );
 }
 
 function tokenOf(text: string | undefined): BootstrapToken {

@@ -8,7 +8,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { type KeyPair, writeKubeconfig } from "@sagong/client/pki";
 import { type Kubeconfig, loadKubeconfig } from "@sagong/client/rest";
 import type { StepDependencies, WaitDependencies } from "../step-dependencies.js";
-import { withBootstrapToken } from "./bootstrap-client.js";
+import { checkNodesEncrypt, withBootstrapToken } from "./bootstrap-client.js";
 import { caCertHash, type ClusterInfo } from "./cluster-info.js";
 import { discoverCluster } from "./discover-cluster.js";
 import { JoinError, UnreachableError } from "./join-error.js";
@@ -39,6 +39,8 @@ export interface JoinOptions {
    */
   readonly address?: string | undefined;
   readonly dataDir: string;
+  /** Whether the traffic of this machine's pods must be encrypted. Only the first join checks this. */
+  readonly encrypt?: boolean | undefined;
 }
 
 export interface JoinedNode extends JoinedCluster {
@@ -68,7 +70,8 @@ export async function joinCluster(
     return resume(options, { ...known, endpoint, config }, dependencies);
   }
   if (options.token !== undefined) {
-    return joinWithToken({ ...options, endpoint, nodeName: known.nodeName }, dependencies);
+    const again = { ...options, endpoint, nodeName: known.nodeName, encrypt: undefined };
+    return joinWithToken(again, dependencies);
   }
   throw new JoinError(
     `Cannot continue as node ${known.nodeName}: its certificate expired on ${new Date(endMs).toISOString()}; join again with --token`,
@@ -127,6 +130,7 @@ async function joinWithToken(
   const wanted = { ...options, endpoint, nodeName };
   return withBootstrapToken(wanted, dependencies, async ({ info, settings, address, client }) => {
     const pair = await requestCertificate({ nodeName }, { ...dependencies, client });
+    if (options.encrypt) await checkNodesEncrypt(wanted, { ...info, pair }, dependencies.signal);
     prepareFolder(dataDir);
     writeNodeKubeconfig(dataDir, nodeName, { ...info, pair });
     const machineId = randomUUID();

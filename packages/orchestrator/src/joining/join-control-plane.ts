@@ -1,15 +1,20 @@
 /**
  * Collects the data that a machine needs to join the control plane: its address, the cluster's
- * settings and the keys. Changes nothing in the cluster or on this machine.
+ * settings and the keys. Adds no node or member to the cluster, and changes nothing on this machine.
  */
 import { isApiError } from "@sagong/api";
 import { type ControlPlaneSecrets, KEYS_PATH } from "@sagong/apiserver";
 import { createBoxRecipient, type SealedBox } from "@sagong/client/pki";
 import type { RestConnection } from "@sagong/client/rest";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { type BootstrapOptions, withBootstrapToken } from "./bootstrap-client.js";
+import type { StepDependencies } from "../step-dependencies.js";
+import {
+  type BootstrapOptions,
+  checkNodesEncrypt,
+  withBootstrapToken,
+} from "./bootstrap-client.js";
 import type { ClusterSettings } from "./cluster-settings.js";
 import { JoinError } from "./join-error.js";
+import { requestCertificate } from "./request-certificate.js";
 
 export interface FoundControlPlane extends ControlPlaneSecrets {
   /** Address of this machine. */
@@ -20,10 +25,16 @@ export interface FoundControlPlane extends ControlPlaneSecrets {
 /** Rejects with `JoinError`. */
 export function findControlPlane(
   options: BootstrapOptions,
-  dependencies: WaitDependencies,
+  dependencies: StepDependencies,
 ): Promise<FoundControlPlane> {
-  return withBootstrapToken(options, dependencies, async ({ connection, settings, address }) => {
+  return withBootstrapToken(options, dependencies, async (bootstrap) => {
+    const { info, connection, client, settings, address } = bootstrap;
     const secrets = await fetchSecrets(options.endpoint, { ...dependencies, connection });
+    if (options.encrypt) {
+      const { nodeName } = options;
+      const pair = await requestCertificate({ nodeName }, { ...dependencies, client });
+      await checkNodesEncrypt(options, { ...info, pair }, dependencies.signal);
+    }
     return { ...secrets, settings, address };
   });
 }
