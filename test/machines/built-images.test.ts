@@ -40,7 +40,7 @@ it.skipIf(!canRun)(
       await run(process.execPath, [SAGONG, "image", "rm", image]);
     });
 
-    await using cluster = await startCluster({ containers: "images" });
+    await using cluster = await startCluster({ containers: "images", network: "host" });
     await cluster.apply({
       apiVersion: "v1",
       kind: "Pod",

@@ -12,6 +12,8 @@ import { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
 import { claimPodRange } from "./layout/claim-pod-range.js";
 import {
+  isNetworkChosen,
+  readRecord,
   recordedMembers,
   recordedNetwork,
   recordedSimulatedNodes,
@@ -61,10 +63,15 @@ export interface ClusterSettings {
   /** The Kubernetes release whose APIs are served, such as `1.34`. Default: the newest. */
   readonly emulatedVersion?: string;
   /**
-   * `images` runs pods from their images, and needs Linux, root and runc. `processes` runs each
+   * `images` runs pods from their images, and needs Linux, root, runc and `network`. `processes` runs each
    * container's command as a process on this machine. Default: `processes`.
    */
   readonly containers?: "images" | "processes";
+  /**
+   * `host` lets containers from images run on this machine's network. Other computers then reach all
+   * their ports, and network policies do not apply. A `dataDir` keeps this choice.
+   */
+  readonly network?: "host";
   /**
    * `never` forbids running pods as host processes, even with the image `host`. This value requires
    * `containers: "images"`. Default: the value at the folder's last start, or `allow`.
@@ -88,9 +95,13 @@ const SETTINGS: OptionNames<ClusterSettings> = {
   runtimeConfig: true,
   emulatedVersion: true,
   containers: true,
+  network: true,
   hostProcesses: true,
   controllers: true,
 };
+
+const NETWORK_NEEDED =
+  'Cannot run containers from images: other computers would reach all their ports, and network policies would not apply. To accept that, set network: "host". `sagong start` gives pods networks of their own';
 
 export interface ClusterLocation {
   readonly layout: ClusterLayout;
@@ -117,16 +128,27 @@ export async function claimLocation(
     throw new ClusterError(`--host-processes ${hostProcesses}: expected allow or never`);
   if (hostProcesses === "never" && containers !== "images")
     throw new ClusterError('--host-processes never: expected containers: "images" as well');
+  const refusesImages = lacksNetwork(dataDir, settings);
+  if (refusesImages && containers === "images") throw new ClusterError(NETWORK_NEEDED);
   const why = containers === "images" ? missingForImages({ isSingle: true }) : undefined;
   if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
   const location = await (dataDir === undefined
     ? temporaryLocation(settings, env)
-    : permanentLocation(dataDir, kept, settings));
+    : permanentLocation(dataDir, kept, { ...settings, refusesImages }));
   if (IS_WINDOWS && settings.nodes === undefined && settings.simulatedNodes === undefined) {
     const message = `Pods become ready here without running; ${PODS_NEED_WSL}. To hide this warning, set simulatedNodes.`;
     process.emitWarning(message, "SagongWarning");
   }
   return location;
+}
+
+/** Whether containers would be open to other computers, without the user's consent. */
+function lacksNetwork(dataDir: string | undefined, { network }: ClusterSettings): boolean {
+  if (network !== undefined && network !== "host")
+    throw new ClusterError(`--network ${String(network)}: expected host`);
+  if (network === "host") return false;
+  const record = dataDir === undefined ? undefined : readRecord(dataDir);
+  return record?.network?.kind !== "pods" && !isNetworkChosen(record);
 }
 
 async function permanentLocation(
@@ -142,8 +164,10 @@ async function permanentLocation(
     emulatedVersion,
     services = false,
     containers,
+    network,
+    refusesImages,
     hostProcesses = kept.hostProcesses,
-  }: ClusterSettings,
+  }: ClusterSettings & { readonly refusesImages: boolean },
 ): Promise<ClusterLocation> {
   const containerRuntime: RequestedRuntime =
     containers === "images"
@@ -160,6 +184,8 @@ async function permanentLocation(
     historyMs: kept.history,
     proxyMode: services ? "userspace" : "none",
     containerRuntime,
+    refusesImages,
+    ...(network && { networkKind: network, isNetworkChosen: true }),
   } as const;
   checkClusterOptions(options);
   checkComponentOptions(options);

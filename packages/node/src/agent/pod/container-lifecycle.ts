@@ -348,6 +348,6 @@ function checkNetwork({
   throw new RuntimeError(
     POD_NETWORK_MISSING,
     "This node has no pod networks, so other computers would reach all ports of the container, and network policies would not apply. " +
-      "To accept that, start the cluster again with --network=host. To see what pod networks need: sagong doctor",
+      'To accept that, start the cluster again with --network=host, or in a program with network: "host". To see what pod networks need: sagong doctor',
   );
 }

@@ -230,7 +230,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
         "CommandRequired",
         `Containers run as processes of this machine, so image "${config.image}" is not used: ` +
           "set `command` to a program of this machine, or run containers from their images with " +
-          'startCluster({ containers: "images" }) or --container-runtime=oci',
+          'startCluster({ containers: "images", network: "host" }) or --container-runtime=oci',
       );
     }
     const id = newRuntimeId(this.#dependencies.random);
