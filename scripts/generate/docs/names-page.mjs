@@ -36,6 +36,7 @@ services | userAnnotations of a pod certificate | you | Services whose DNS names
 Healthy | condition of a pod | node | result of the health check
 BackedUp | condition of a claim | node | result of the last backup
 network-policy | label of a pod | import | selects pods for a Compose network's policy
+network | label of a pod | dev | a Compose service; with a checksum after a dot, one of its networks
 created-by run-by | label | dev | the project of an object; of a one-off pod
 service | workload, pod | dev | the service's name in the Compose file
 image revision updated-files | pod | dev, deploy | the built image; a digest of the settings; the synced files

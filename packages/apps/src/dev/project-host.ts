@@ -28,6 +28,7 @@ import { AppLog } from "./app-log.js";
 import { deploy } from "./apply-app.js";
 import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-services.js";
 import type { DevCluster } from "./dev-cluster.js";
+import { isolateNetworks } from "./isolate-networks.js";
 import { LiveProject } from "./live-project.js";
 import type { Caller } from "./projects/project-process.js";
 import {
@@ -267,10 +268,11 @@ export class ProjectHost {
     return folder;
   }
 
-  async #deploy(manifests: readonly Manifest[]): Promise<readonly App[]> {
+  async #deploy(given: readonly Manifest[]): Promise<readonly App[]> {
     if (!this.#chosen) throw new Error("the project is deployed before it was read");
     const { session, dataDir, mode } = this.#options;
     const { project, running } = this.#chosen;
+    const manifests = await isolateNetworks({ ...project, manifests: given }, session);
     const services = new Map(project.workloads.map((one) => [one.name, one.sourceName]));
     const serviceOf = ({ object }: Manifest): string | undefined =>
       templateOf(object) && services.get(object.metadata.name ?? "");

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 
-interface WorkloadObject extends KubeObject {
+export interface WorkloadObject extends KubeObject {
   readonly spec?: { readonly template?: PodTemplateSpec };
 }
 

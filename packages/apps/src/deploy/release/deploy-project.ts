@@ -7,6 +7,7 @@ import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { defaultStoreFolder } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
+import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "../../project/isolate-project.js";
 import type { DevProject } from "../../project/load-project.js";
 import { TIMEOUT_MS } from "../../project/project-apps.js";
 import { acmeChoiceOf, type AcmeFlags, checkAcmeChoice } from "../acme-settings.js";
@@ -29,7 +30,6 @@ import {
   withTarget,
 } from "./deployed-project.js";
 import { findAuthor } from "../../project/find-author.js";
-import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "./isolate-project.js";
 import { checkFrozen, keepsVolumes, planVolumes } from "./keep-volumes.js";
 import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
 import { claimMountsOf } from "./plan-warnings.js";

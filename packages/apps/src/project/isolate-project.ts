@@ -8,16 +8,19 @@ import type { KubeObject, Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy, NetworkPolicyPeer } from "@sagong/api/gen/networking-v1";
 import { agentAddress } from "@sagong/client/agent";
+import type { Manifest } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import type { Remark, Workload } from "@sagong/compose";
 import { podNetwork } from "@sagong/orchestrator/parts";
-import type { DevProject } from "../../project/load-project.js";
+import type { DevProject } from "./load-project.js";
 
 export interface IsolationPlace {
   /** Objects of the current release. Undefined for a new project. */
   readonly live: readonly KubeObject[] | undefined;
   /** The ranges of all pod addresses. Undefined for a cluster whose network and ingress are unknown. */
   readonly podRanges: readonly string[] | undefined;
+  /** Labels of the project's pods. Default: all pods of the namespace belong to it. */
+  readonly podLabels?: Readonly<Record<string, string>>;
 }
 
 type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
@@ -62,17 +65,25 @@ export function isolateProject(project: DevProject, place: IsolationPlace): DevP
   }
   const own = manifests.map((one) => ({ ...one, object: withoutOtherNamespaces(one.object) }));
   const added = [
-    projectPolicy(own.map(({ object }) => object).filter(isPolicy), workloads, podRanges),
+    projectPolicy(own.map(({ object }) => object).filter(isPolicy), workloads, {
+      ...place,
+      podRanges,
+    }),
     ...workloads.flatMap((workload) => publishedPolicy(workload, workloads)),
   ];
   return {
     ...project,
-    manifests: [...own, ...added.map((object) => ({ ...first, object }))],
+    manifests: [...own, ...added.map((object) => toManifest(object, first))],
     warnings: withRemark(
       "other projects reach only this one's domains and published ports: false lets them in",
       false,
     ),
   };
+}
+
+/** `origin` is a manifest from the same file. */
+export function toManifest(object: NetworkPolicy, origin: Manifest): Manifest {
+  return { ...origin, apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", object };
 }
 
 const isPolicy = (object: KubeObject): object is NetworkPolicy => object.kind === "NetworkPolicy";
@@ -98,7 +109,7 @@ function withoutOtherNamespaces(object: KubeObject): KubeObject {
 function projectPolicy(
   others: readonly NetworkPolicy[],
   workloads: readonly Workload[],
-  podRanges: readonly string[],
+  { podRanges, podLabels }: IsolationPlace & { readonly podRanges: readonly string[] },
 ): NetworkPolicy {
   const matchExpressions = others
     .filter(({ spec }) => spec?.policyTypes?.includes("Ingress"))
@@ -109,7 +120,10 @@ function projectPolicy(
   }));
   const hasHostService = workloads.some(({ network }) => network?.pod.hostNetwork);
   return policyOf(POLICY, {
-    podSelector: matchExpressions.length > 0 ? { matchExpressions } : {},
+    podSelector: {
+      ...(podLabels && { matchLabels: podLabels }),
+      ...(matchExpressions.length > 0 && { matchExpressions }),
+    },
     ingress: [
       { from: [{ podSelector: {} }, ...outside, ...(hasHostService ? tunnelEnds(podRanges) : [])] },
     ],
@@ -148,7 +162,7 @@ function networkOwnerOf({ name, network }: Workload): string {
   return term?.labelSelector?.matchLabels?.["app"] ?? name;
 }
 
-function policyOf(name: string, spec: PolicySpec): NetworkPolicy {
+export function policyOf(name: string, spec: PolicySpec): NetworkPolicy {
   return {
     apiVersion: "networking.k8s.io/v1",
     kind: "NetworkPolicy",
