@@ -251,7 +251,7 @@ it.each([
   ["rollout status ", "daemonsets deployments statefulsets"],
   ["create secret ", "docker-registry generic tls"],
   ["create secret tls --ce", "--cert"],
-  ["backup ", "list now rehearse restore restore-volumes save save-cluster"],
+  ["backup ", "list now rehearse restore restore-volumes save save-cluster start-empty"],
   ["kv --hex lease t", "timetolive"],
   ["kv get --pre", "--prefix"],
   ["kv get --endp", "--endpoints"],

@@ -20,6 +20,9 @@ export interface RunningMachine {
   output: string;
 }
 
+/** The range of all test machines. The firewall admits it. */
+const NETWORKS = "10.0.0.0/10";
+
 export interface ControlPlaneOptions {
   /** Whether each machine runs in one process. Default: true. */
   readonly isSingle?: boolean;
@@ -130,7 +133,7 @@ export class ControlPlane {
     const { isSingle = true, programOf = () => PROGRAM } = this.#options;
     const program = `${process.execPath} ${programOf(name)}`;
     const mode = isSingle ? "--single " : "";
-    const words = `exec ${program} ${line} ${mode}--firewall-allow 10.30.0.0/15 --data-dir ${this.folder(name)}`;
+    const words = `exec ${program} ${line} ${mode}--firewall-allow ${NETWORKS} --data-dir ${this.folder(name)}`;
     const [entrance, ...args] = [...this.machine(name).prefix, "sh", "-c", words];
     const child = spawn(entrance ?? "", args, { stdio: ["ignore", "pipe", "pipe"] });
     const one = { child, output: "" };
