@@ -52,7 +52,7 @@ describe.skipIf(!hasAll)("a guestbook", () => {
       const last = "[...document.querySelectorAll('li')].at(-1)?.innerText";
       try {
         await browser.visit(PAGE);
-        await waitUntilShown("document.title", "Guestbook");
+        await waitUntilShown("[document.title, document.readyState]", ["Guestbook", "complete"]);
         await browser.evaluate(`document.querySelector('input').value = '${entry}'`);
         await browser.evaluate("document.querySelector('button').click()");
         await waitUntilShown(last, entry);
