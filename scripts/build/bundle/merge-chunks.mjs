@@ -21,7 +21,7 @@ const PROCESS_WEIGHT = 10;
 const KV = /\/kv-command\.ts$/;
 /** People wait for these commands more often than for the others. */
 const QUERY = /\/objects\/(?:get|why)\.ts$/;
-const QUERY_WEIGHT = 4;
+const QUERY_WEIGHT = 10;
 /** Every command loads these entries first, so their unused code costs most. */
 const MAIN = /\/cli\/src\/(?:program|main)\.ts$/;
 const MAIN_WEIGHT = 100;
