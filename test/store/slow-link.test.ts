@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { freePorts } from "@sagong/base/testing";
 import { connectStore } from "@sagong/orchestrator/client";
 import { expect, it, onTestFinished } from "vitest";
@@ -42,12 +43,17 @@ it.each([{ isLeader: true }, { isLeader: false }])(
     const options = { signal: flood.signal, timeoutMs: 300_000 };
     const failures: unknown[] = [];
     let written = 0;
-    const puts = Array.from({ length: PUTS }, (_, i) =>
-      store.put(`large/${i}`, VALUE, options).then(
-        () => written++,
-        (error: unknown) => failures.push(error),
-      ),
-    );
+    const puts: Promise<unknown>[] = [];
+    for (let i = 0; i < PUTS; i++) {
+      puts.push(
+        store.put(`large/${i}`, VALUE, options).then(
+          () => written++,
+          (error: unknown) => failures.push(error),
+        ),
+      );
+      // The members' link is a proxy in this process. Encoding all values at once would cut it.
+      await setImmediate();
+    }
     const isFlooding = (): boolean => written < AWAITED_PUTS && failures.length === 0;
     while (isFlooding()) expect(await store.get("holder")).toBe("me");
     expect([failures, lease.ended.reason]).toEqual([[], undefined]);
