@@ -1,5 +1,5 @@
 /** This version opens the data folders of every release with their complete content. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { MaintenanceService } from "@sagong/kv/testing";
 import { createChannel } from "@sagong/rpc";
@@ -113,9 +113,13 @@ describe.skipIf(isMissing).each(FOLDERS)(
   ({ commit, folder }) => {
     const cluster = new LocalCluster(7_000, [`--history=${TEN_YEARS}`]).withDefaultNetwork();
     const nameOf = ({ kind, metadata }: ObjectRecord): string => `${kind}/${metadata.name}`;
+    const volumeFiles = (): string[] => globSync(`${cluster.dataDir}/node-1/volumes/pvc-*/f`);
+    const createdAt = (path: string): number => statSync(path).birthtimeMs;
+    let createdBefore: readonly number[] = [];
 
     beforeAll(async () => {
       await unpack(`${folder}/cluster.tgz`, cluster.dataDir);
+      createdBefore = volumeFiles().map(createdAt);
       await cluster.start();
     });
     afterAll(() => cluster.stop());
@@ -157,10 +161,12 @@ describe.skipIf(isMissing).each(FOLDERS)(
       expect(stderr).toContain("permission denied");
     });
 
-    it.runIf(commit !== OLDEST)("still has the file that was written to its volume", () => {
-      const volumes = `${cluster.dataDir}/node-1/volumes`;
-      const files = readdirSync(volumes).filter((name) => name.startsWith("pvc-"));
-      expect(files.map((name) => readFileSync(`${volumes}/${name}/f`, "utf8"))).toEqual(["kept\n"]);
+    it.runIf(commit !== OLDEST)("still has the file that was written to its volume", async () => {
+      // The volume's pod writes the same line at each start, so only the time shows a new file.
+      expect(volumeFiles().map(createdAt)).toEqual(createdBefore);
+      await expect
+        .poll(() => volumeFiles().map((path) => readFileSync(path, "utf8")))
+        .toEqual([expect.stringMatching(/^(?:kept\n)+$/)]);
     });
 
     it.runIf(isSince("ade8ad53", commit))(
