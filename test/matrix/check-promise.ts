@@ -91,6 +91,9 @@ async function useCluster(stage: Stage, noteTraces: () => Promise<void>): Promis
     if (!isBlocked) await noteTraces();
     report("stop");
     await typeInShell(stage, "sagong stop");
+    // The firewall of `sagong init` outlasts a stop, so that a restart opens nothing.
+    if (quirks.encrypt === "yes")
+      await typeInShell(stage, "sagong uninstall --yes --data-dir .sagong");
     return done;
   } catch (cause) {
     const state = await describeCluster(user);
