@@ -8,7 +8,7 @@ const HELP = `npm run verify -- matrix [--all] [--seeds N[-M]] [ROWS …]
 
   Starts a cluster, runs a pod from an image, reaches it by its service's name and by an ingress,
   stops the cluster, and checks that nothing is left. Each row is a new machine, made of namespaces.
-  Needs Linux, root and \`npm run tools\`. Without arguments, it runs the rows of the journeys and three more.
+  Needs Linux, root and \`npm run tools\`. Without arguments, it runs the rows of CI and three more.
 
   ROWS     all rows with these comma-separated values:
            26, debian|recent, root|ordinary, host|pods, open|drop, near|far
